@@ -10,6 +10,7 @@
 #   LAB_NODE_PORT     the digits before the number of a node: 700 gives 7001 to 7005
 #   LAB_CLUSTER_NET   the first three numbers of the nodes' /24 network
 #   LAB_RESULTS       the folder of results, whose reports Grafana links to
+#   LAB_FILES         where a daemon on another machine has the secrets and the boards; lab up sets it
 name: consensus-lab
 
 x-confined: &confined
@@ -78,7 +79,7 @@ services:
     pids_limit: 16
     secrets: [influxdb-token]
     volumes:
-      - ./dashboards/grafana-token.sh:/grafana-token.sh:ro
+      - ${LAB_FILES:-.}/dashboards/grafana-token.sh:/grafana-token.sh:ro
       # A new volume gets its owner from this folder of the image.
       - grafana-token:/var/lib/influxdb2
     tmpfs: ["/etc/influxdb2:size=1m"]
@@ -110,8 +111,8 @@ services:
     secrets: [grafana-password]
     volumes:
       - grafana-token:/run/grafana-token:ro
-      - ./dashboards/provisioning:/etc/grafana/provisioning:ro
-      - ./dashboards/generated:/etc/grafana/lab-dashboards:ro
+      - ${LAB_FILES:-.}/dashboards/provisioning:/etc/grafana/provisioning:ro
+      - ${LAB_FILES:-.}/dashboards/generated:/etc/grafana/lab-dashboards:ro
       # For the links of the boards to report.html.
       - ${LAB_RESULTS:-./results}:/usr/share/grafana/public/lab-results:ro
     # Grafana sometimes ends at its first start ("failed to create default organization").
@@ -172,9 +173,9 @@ volumes: { influxdb: {}, grafana-token: {}, n1: {}, n2: {}, n3: {}, n4: {}, n5: 
 # These files lie in a folder that only its owner can enter. When `lab up` ran as root, each belongs to the user of its
 # container; otherwise everybody can read the files, but not enter the folder (docs/adr/0011).
 secrets:
-  influxdb-password: { file: ./.made-by-lab-up/influxdb-password }
-  influxdb-token: { file: ./.made-by-lab-up/influxdb-token }
-  grafana-password: { file: ./.made-by-lab-up/grafana-password }
-  cluster.json: { file: ./.made-by-lab-up/cluster.json }
-  cluster-token: { file: ./.made-by-lab-up/cluster-token }
-  cluster-key: { file: ./.made-by-lab-up/cluster-key }
+  influxdb-password: { file: "${LAB_FILES:-.}/.made-by-lab-up/influxdb-password" }
+  influxdb-token: { file: "${LAB_FILES:-.}/.made-by-lab-up/influxdb-token" }
+  grafana-password: { file: "${LAB_FILES:-.}/.made-by-lab-up/grafana-password" }
+  cluster.json: { file: "${LAB_FILES:-.}/.made-by-lab-up/cluster.json" }
+  cluster-token: { file: "${LAB_FILES:-.}/.made-by-lab-up/cluster-token" }
+  cluster-key: { file: "${LAB_FILES:-.}/.made-by-lab-up/cluster-key" }

@@ -35,12 +35,19 @@ const { filter } = parseCLI(['vitest', ...process.argv.slice(2)]);
  * They take minutes in few lines. Where no times are on record vitest begins with the largest files, and these would
  * end the run alone.
  */
-const SLOWEST = /\/test\/(boards\.influx-grafana|crash-cycles\.long|local-faults\.long|readme\.long)\.test\.ts$/;
+const SLOWEST = [
+  'boards.influx-grafana',
+  'crash-cycles.long',
+  'local-faults.long',
+  'package.long',
+  'planted-',
+  'readme.long',
+];
 
 class SlowestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files);
-    const isSlow = ({ moduleId }: TestSpecification) => SLOWEST.test(moduleId);
+    const isSlow = ({ moduleId }: TestSpecification) => SLOWEST.some((name) => moduleId.includes(`/test/${name}`));
     return [...sorted.filter(isSlow), ...sorted.filter((file) => !isSlow(file))];
   }
 }
@@ -51,6 +58,7 @@ export default defineConfig({
     exclude: filter.length === 0 && process.env['LAB_TESTS'] === undefined ? [MARKED] : [],
     reporters: ['default', new ClosingLine()],
     retry: 0,
+    setupFiles: ['test/seeded.ts'],
     // What ./lab sets for itself; many tests start its parts without it.
     env: { NODE_COMPILE_CACHE: join(import.meta.dirname, '.cache/compile') },
     // Ends tests that hang; none comes near it, however slow the machine.

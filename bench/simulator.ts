@@ -2,8 +2,7 @@
 //
 //   node bench/simulator.ts [PROTOCOL …]
 //
-// The goals are 150 simulated seconds per second with 5 nodes and 10 commands/s, and 60,000 events per second, counted
-// as events.ndjson has them.
+// Events are counted as events.ndjson has them. docs/measurements/speed.md has figures.
 
 import type { AnyProtocol } from '../node/contract.ts';
 import { PROTOCOLS } from '../node/protocols.ts';

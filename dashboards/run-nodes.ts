@@ -137,6 +137,18 @@ export const BEHIND = node(
   'behind',
 );
 
+export const PENDING = node(
+  {
+    title: 'In the log, not committed',
+    description:
+      'Slots that stood in the log of each node and waited for a majority, a round or a signature, once a second. ' +
+      'Written after the run.',
+    unit: UNITS.count,
+    none: 'nothing was committed, or the run goes on',
+  },
+  'pending',
+);
+
 const perCommit = (field: string, alias: string) =>
   `SELECT sum("${field}") / sum("ok") AS "${alias}" FROM "cost" WHERE ${OF_RUN_IN_TIME} AND "ok" > 0 GROUP BY ` +
   `time(${PER_COMMIT_SECONDS}s) fill(none)`;

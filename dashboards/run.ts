@@ -19,6 +19,7 @@ import {
   LOOP,
   MEMORY,
   MESSAGES,
+  PENDING,
   STATES,
 } from './run-nodes.ts';
 import { ABOUT, HEADLINE, REASONS } from './run-summary.ts';
@@ -56,7 +57,7 @@ export function runBoard(): Dashboard {
       row(8, CLOSED_FORM, CLOCKS),
       { title: 'What it cost', ...row(7, COSTS, CPU, MEMORY) },
       row(7, MESSAGES, BYTES, FSYNCS),
-      row(7, FLUSH_TIMES, BEHIND),
+      row(7, FLUSH_TIMES, BEHIND, PENDING),
       row(7, LOOP, GENERATOR),
     ],
   });

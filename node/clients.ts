@@ -93,6 +93,11 @@ export class Clients {
     return this.#unsettled.has(id) || this.#waiting.get(id)?.mayHappen === true;
   }
 
+  /** Whether the outcome of this command matters here. */
+  knows(id: CommandId): boolean {
+    return this.#waiting.has(id) || this.#unsettled.has(id);
+  }
+
   placed(id: CommandId): void {
     const waiting = this.#waiting.get(id);
     if (waiting !== undefined) waiting.mayHappen = true;
@@ -102,6 +107,15 @@ export class Clients {
     const waiting = this.#waiting.get(id);
     if (waiting !== undefined) this.#answer(waiting, replyOf(id, answer));
     this.#unsettled.delete(id);
+  }
+
+  /** A state was installed. Answers what it has applied, and returns the commands that still wait for the machine. */
+  restored(answerTo: (id: CommandId) => Answer | 'forgotten' | undefined): readonly Command[] {
+    for (const id of [...this.#waiting.keys(), ...this.#unsettled]) {
+      const answer = answerTo(id);
+      if (answer !== undefined) this.applied(id, answer);
+    }
+    return [...this.#waiting.values()].filter(({ at }) => at === 'machine').map(({ command }) => command);
   }
 
   served(id: CommandId, reply: Reply): void {

@@ -29,6 +29,8 @@ export type Reconfigure = {
   readonly type: 'reconfigure';
   readonly add: readonly NodeId[];
   readonly remove: readonly NodeId[];
+  /** Become learners: they receive everything, and have no vote until another change adds them. */
+  readonly learn?: readonly NodeId[];
 };
 export type Operation = KeyOperation | Reconfigure;
 
@@ -49,7 +51,14 @@ export type Status = {
   readonly lastSlot: number;
   readonly commitSlot: number;
   /** The configurations in force, oldest first. */
-  readonly configurations: readonly { readonly slot: number; readonly members: readonly NodeId[] }[];
+  readonly configurations: readonly {
+    readonly slot: number;
+    readonly members: readonly NodeId[];
+    /** Nodes that receive everything and have no vote. */
+    readonly learners?: readonly NodeId[];
+  }[];
+  /** True while the node leaves the members, but others still need it. A planned stop waits for the end of this. */
+  readonly leaving?: boolean;
 };
 
 export type Claim = 'agreement' | 'validity' | 'linearizability' | 'durability' | 'one-leader-per-epoch';
@@ -82,6 +91,12 @@ export interface Env<Message, Entry, Options> {
   persist(...entries: Entry[]): void;
   /** Replaces everything persisted so far, all or nothing. */
   checkpoint(entries: readonly Entry[]): void;
+  /**
+   * Replaces everything persisted so far by entries that say the same. Nothing waits for it: the log goes on while they
+   * are written, and a crash leaves the old log or the new one. The lab always provides it; it is optional for the sake
+   * of tests with an Env of their own. The entries must not change after the call.
+   */
+  compact?(entries: readonly Entry[]): void;
   /** Sends once every earlier persist and checkpoint is durable. A message to self then arrives in a later turn. */
   send(to: NodeId | readonly NodeId[], message: Message): void;
   /** Sends at once. Use it only for what no later life of this node can contradict, and never to self. */
@@ -107,7 +122,10 @@ export interface Env<Message, Entry, Options> {
   sizeOf(message: Message): number;
   /** The state of the replicated state machine, which Replica owns. */
   snapshot(): { readonly state: Json; readonly at: Position };
-  /** Installs a snapshot. It must not be older than the applied slot (asserted). */
+  /**
+   * Installs a snapshot. It must not be older than the applied slot (asserted). Clients whose commands it includes are
+   * answered, and other commands that wait for this machine reach it again in the same turn.
+   */
   restore(state: Json, at: Position): void;
   /** Sets a timer; one that is set again under its name moves. When it fires, now() has reached the time. */
   setTimer(name: string, afterMs: number): void;
@@ -132,6 +150,16 @@ export interface Machine<Message, Entry> {
   commands(batch: readonly Command[]): void;
   /** Called once after the last input of a turn, to send what was gathered. */
   turn?(): void;
+  /**
+   * Called after a turn in which the durable log has become much longer than what it says. The machine then calls
+   * env.compact. Without this member the log grows for ever.
+   */
+  compact?(): void;
+  /**
+   * Called on a leader to make this node the leader, or with null the one that is ready first: for the fault
+   * `transfer-leader`, and before the leader is stopped in order. The machine gives up by itself if it takes too long.
+   */
+  transferLeadership?(to: NodeId | null): void;
   /** Must be cheap: it is read after every turn. */
   status(): Status;
   readonly routes?: { readonly [route: `GET /${string}`]: Route };
@@ -183,6 +211,13 @@ export interface Subject<Options> {
    * the given options, resolved or not.
    */
   readonly reconfigurable?: boolean | ((options: Options) => boolean);
+  /** By default false. True: `reconfigure` may also name nodes that `learn`. */
+  readonly learners?: boolean;
+  /**
+   * By default false. True: its machine has `transferLeadership`. A function answers for the given options, resolved or
+   * not.
+   */
+  readonly transfersLeadership?: boolean | ((options: Options) => boolean);
   /**
    * Its longest period in ms, such as an election timeout or a round; by default 1000. `options` are resolved. A hunt
    * draws delays beyond it, and expects clients to be served again within ten such periods after the last fault.
@@ -194,8 +229,11 @@ export interface Subject<Options> {
    * period.
    */
   tick?(options: Options): Tick | null;
-  /** By default false. True: `expected` is asked for reads and for writes, which have medians of their own. */
-  readonly readsDiffer?: boolean;
+  /**
+   * By default false. True: `expected` is asked for reads and for writes, which have medians of their own. A function
+   * answers for the given options.
+   */
+  readonly readsDiffer?: boolean | ((options: Options) => boolean);
   /** The closed form of the commit latency that a client sees, or null where the protocol states none. */
   expected?(options: Options, facts: Facts, load: ExpectedLoad): Expected | null;
   /**
@@ -209,6 +247,11 @@ export interface Protocol<Message extends Json, Entry extends Json, Options> ext
   create(env: Env<Message, Entry, Options>): Machine<Message, Entry>;
   /** By default false. True: log epochs never fall from one slot to the next. */
   readonly epochsRiseWithSlot?: boolean;
+  /**
+   * By default false. True: neither sender nor receiver changes any part of a message once it is sent. The simulator
+   * then hands messages over without encoding them, which is much faster, and checks this promise on a sample.
+   */
+  readonly immutableMessages?: boolean;
   /**
    * Options worth trying on this network so that `tolerate` nodes may be down; `facts.leader` is null. By default the
    * default options alone.
@@ -264,6 +307,8 @@ export type Expected = readonly { readonly weight: number; readonly fromMs: numb
 
 export type Facts = {
   readonly members: readonly NodeId[];
+  /** The region of each node. */
+  readonly regions?: { readonly [node: string]: string };
   /** The leader that the experiment pins, or null. */
   readonly leader: NodeId | null;
   readonly oneWayMs: { readonly [from: string]: { readonly [to: string]: number } };

@@ -10,8 +10,22 @@ import { ForgottenSessions } from './forgotten-sessions.ts';
 
 export type Answer = { readonly sequence: number; readonly value: string | null; readonly at: Position };
 
+type IdParts = { readonly session: string; readonly sequence: number };
+
+/** An id is usually split several times in a row. */
+let lastId = '';
+let lastParts: IdParts | null = null;
+
 /** The session and sequence number of an id, or null if it is malformed. */
-export function splitId(id: CommandId): { readonly session: string; readonly sequence: number } | null {
+export function splitId(id: CommandId): IdParts | null {
+  if (id !== lastId) {
+    lastId = id;
+    lastParts = partsOf(id);
+  }
+  return lastParts;
+}
+
+function partsOf(id: CommandId): IdParts | null {
   const colon = id.lastIndexOf(':');
   const sequence = Number(id.slice(colon + 1));
   return colon <= 0 || !Number.isSafeInteger(sequence) || sequence < 0 || colon === id.length - 1

@@ -16,6 +16,10 @@ export function namingField(message: Json): string | null {
 /** The text of the naming field, or else the names of its first fields; null where it has none. */
 export function messageName(message: Json): string | null {
   const fields = fieldsOf(message) ?? {};
+  if (typeof fields['type'] === 'string') return fields['type'];
+  const keys = Object.keys(fields);
+  const [first = ''] = keys;
+  if (keys.length === 1 && typeof fields[first] !== 'string') return first || null;
   const name = fields[namingField(message) ?? ''];
-  return typeof name === 'string' ? name : Object.keys(fields).slice(0, MAX_KEYS).join(' ') || null;
+  return typeof name === 'string' ? name : keys.slice(0, MAX_KEYS).join(' ') || null;
 }

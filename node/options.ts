@@ -54,7 +54,17 @@ export function changesMembers({ reconfigurable = false }: AnySubject, options: 
   return typeof reconfigurable === 'function' ? reconfigurable(options) : reconfigurable;
 }
 
+/** Whether a leader of the protocol can hand over to another node, given these options. */
+export function transfersLeadership({ transfersLeadership: transfers = false }: AnySubject, options: Json): boolean {
+  return typeof transfers === 'function' ? transfers(options) : transfers;
+}
+
 /** Whether the protocol keeps its claims when a node returns with an empty disk, given these options. */
 export function survivesLostDisk({ survivesLostDisk: survives = false }: AnySubject, options: Json): boolean {
   return typeof survives === 'function' ? survives(options) : survives;
+}
+
+/** Whether reads cost something else than writes, given these options. */
+export function readsDiffer({ readsDiffer: differ = false }: AnySubject, options: Json): boolean {
+  return typeof differ === 'function' ? differ(options) : differ;
 }

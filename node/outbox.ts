@@ -1,19 +1,35 @@
-// Orders the effects of a replica: a message leaves once every earlier persist is durable, and not before.
+// Orders the effects of a replica: a message leaves once every earlier persist is durable, and not before. It also
+// measures the log, to tell when it should be compacted.
 
 import { assert } from './assert.ts';
 import type { Json, NodeId } from './contract.ts';
+import { jsonBytes } from './json-bytes.ts';
 import { messageName } from './message-name.ts';
-import type { Ports } from './ports.ts';
+import type { LogSize, Ports } from './ports.ts';
+import { COMPACT_AFTER_BYTES } from './replica-config.ts';
 import type { ReplicaConfig } from './replica-config.ts';
-import { encodeFrames } from './wire.ts';
+import { encodeFrames, parcelsOf } from './wire.ts';
 import type { Kind } from './wire.ts';
 
 /** An encoded message. The driver's own messages are named by their kind. */
-type EncodedMessage = { readonly kind: Kind; readonly name: string | null; readonly body: Uint8Array };
+type EncodedMessage = {
+  readonly kind: Kind;
+  readonly name: string | null;
+  readonly json: Json;
+  readonly size: number;
+  /** Null where messages are handed over as they are. */
+  readonly body: Uint8Array | null;
+};
 type Held =
   | { readonly after: number; readonly to: NodeId; readonly encoded: EncodedMessage }
   | { readonly after: number; readonly to: null; readonly message: Json };
-type Write = { readonly number: number; readonly replaces: boolean; entries: readonly Json[] };
+type Write =
+  | { readonly how: 'append' | 'replace'; readonly number: number; readonly entries: string[] }
+  | { readonly how: 'compact'; readonly entries: readonly Json[] };
+
+export function textsOf(entries: readonly Json[]): string[] {
+  return entries.map((entry) => JSON.stringify(entry));
+}
 
 export class Outbox {
   readonly #config: ReplicaConfig;
@@ -27,6 +43,8 @@ export class Outbox {
   #durable = 0;
   #held: Held[] = [];
   #frame = 0;
+  #log: LogSize = { replaced: 0, since: 0 };
+  #compacting = false;
 
   constructor(
     config: ReplicaConfig,
@@ -42,16 +60,34 @@ export class Outbox {
     this.#lifeOf = lifeOf;
   }
 
+  /** A life has begun with this log. */
+  opened(log: LogSize): void {
+    this.#log = log;
+  }
+
+  /** Whether the log has grown so much since it was last replaced that a compaction is worth its cost. */
+  get isLong(): boolean {
+    const { compactAfterBytes = COMPACT_AFTER_BYTES } = this.#config;
+    return !this.#compacting && this.#log.since > Math.max(compactAfterBytes, this.#log.replaced / 2);
+  }
+
   persist(entries: readonly Json[]): void {
     if (entries.length === 0) return;
     const last = this.#writes.at(-1);
-    if (last !== undefined) last.entries = last.entries.concat(entries);
-    else this.#writes.push({ number: ++this.#written, replaces: false, entries });
+    const texts = textsOf(entries);
+    if (last === undefined || last.how === 'compact')
+      this.#writes.push({ number: ++this.#written, how: 'append', entries: texts });
+    else for (const text of texts) last.entries.push(text);
   }
 
   /** Also replaces what this turn has persisted so far. */
   checkpoint(entries: readonly Json[]): void {
-    this.#writes = [{ number: ++this.#written, replaces: true, entries }];
+    this.#writes = [{ number: ++this.#written, how: 'replace', entries: textsOf(entries) }];
+  }
+
+  /** Nothing waits for it. During another one it is left out, since the log already says the same. */
+  compact(entries: readonly Json[]): void {
+    this.#writes.push({ how: 'compact', entries });
   }
 
   send(to: NodeId | readonly NodeId[], message: Json): void {
@@ -96,11 +132,27 @@ export class Outbox {
     const writes = this.#writes;
     if (writes.length === 0) return;
     this.#writes = [];
-    for (const { number, replaces, entries } of writes) {
-      const durable = () => this.#release(number);
-      if (replaces) this.#ports.replace(entries, durable);
-      else this.#ports.append(entries, durable);
+    for (const write of writes) {
+      if (write.how === 'compact') {
+        this.#startCompaction(write.entries);
+        continue;
+      }
+      const { how, number, entries } = write;
+      const size = entries.reduce((sum, text) => sum + text.length, 0);
+      const { replaced, since } = this.#log;
+      this.#log = how === 'append' ? { replaced, since: since + size } : { replaced: size, since: 0 };
+      this.#ports[how](entries, () => this.#release(number));
     }
+  }
+
+  #startCompaction(entries: readonly Json[]): void {
+    if (this.#compacting) return;
+    this.#compacting = true;
+    this.#log = { ...this.#log, since: 0 };
+    this.#ports.compact(entries, (size) => {
+      this.#compacting = false;
+      if (size !== null) this.#log = { ...this.#log, replaced: size };
+    });
   }
 
   #release(durable: number): void {
@@ -118,26 +170,37 @@ export class Outbox {
 
   /** Returns null if the message is too large. That is counted, and the simulator asserts that it never happens. */
   #encode(kind: Kind, message: Json): EncodedMessage | null {
-    const body = this.#ports.bytes.encode(JSON.stringify(message));
-    if (body.length <= this.#config.maxMessageBytes)
-      return { kind, name: kind === 'message' ? messageName(message) : kind, body };
+    const body = this.#ports.hand === undefined ? this.#ports.bytes.encode(JSON.stringify(message)) : null;
+    const size = body?.length ?? jsonBytes(message);
+    if (size <= this.#config.maxMessageBytes)
+      return { kind, name: kind === 'message' ? messageName(message) : kind, json: message, size, body };
     this.#counters.oversized++;
     return null;
   }
 
-  #transmit(to: NodeId, { kind, name, body }: EncodedMessage): void {
+  #transmit(to: NodeId, { kind, name, json, size, body }: EncodedMessage): void {
     const { run, self, life, frameBytes } = this.#config;
-    const frames = encodeFrames({ run, from: self, to, life, kind }, this.#frame, body, frameBytes, this.#ports.bytes);
-    for (const frame of frames) {
-      this.#ports.emit({
-        type: 'sent',
-        peer: to,
-        peerLife: this.#lifeOf(to),
-        frame: this.#frame++,
-        bytes: frame.length,
-        ...(name === null ? {} : { message: name }),
-      });
-      this.#ports.send(to, frame);
-    }
+    const ports = this.#ports;
+    const header = { run, from: self, to, life, kind };
+    if (body === null)
+      for (const parcel of parcelsOf(header, this.#frame, json, size, frameBytes, ports.bytes)) {
+        this.#sent(to, parcel.length, name);
+        ports.hand?.(to, parcel);
+      }
+    else
+      for (const frame of encodeFrames(header, this.#frame, body, frameBytes, ports.bytes)) {
+        this.#sent(to, frame.length, name);
+        ports.send(to, frame);
+      }
+  }
+
+  #sent(peer: NodeId, bytes: number, message: string | null): void {
+    const peerLife = this.#lifeOf(peer);
+    const frame = this.#frame++;
+    this.#ports.emit(
+      message === null
+        ? { type: 'sent', peer, peerLife, frame, bytes }
+        : { type: 'sent', peer, peerLife, frame, bytes, message },
+    );
   }
 }

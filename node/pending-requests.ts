@@ -2,10 +2,16 @@
 // with an unknown outcome when it times out. The caller supplies the time, which is real on a host and virtual in the
 // simulator.
 
-import type { CommandId } from './contract.ts';
+import type { CommandId, Position } from './contract.ts';
 import type { Reply } from './ports.ts';
 
-type Request = { readonly id: CommandId; readonly untilMs: number; readonly answer: (reply: Reply) => void };
+type Request = {
+  readonly id: CommandId;
+  readonly untilMs: number;
+  readonly answer: (reply: Reply) => void;
+  /** For a client that waits only until its command has a place in the log. */
+  readonly placed: ((at: Position) => void) | undefined;
+};
 
 export class PendingRequests {
   readonly #timeoutMs: number;
@@ -30,8 +36,8 @@ export class PendingRequests {
   }
 
   /** Returns a function that withdraws the request, for a client that hangs up. */
-  add(id: CommandId, nowMs: number, answer: (reply: Reply) => void): () => void {
-    const request = { id, untilMs: nowMs + this.#timeoutMs, answer };
+  add(id: CommandId, nowMs: number, answer: Request['answer'], placed?: Request['placed']): () => void {
+    const request = { id, untilMs: nowMs + this.#timeoutMs, answer, placed };
     const others = this.#byCommand.get(id);
     if (others === undefined) this.#byCommand.set(id, [request]);
     else others.push(request);
@@ -45,6 +51,15 @@ export class PendingRequests {
     this.#byCommand.delete(id);
     for (const request of requests) this.#requests.delete(request);
     return requests;
+  }
+
+  /** The command stands in the log, and may still be lost. Answers those who do not wait for more. */
+  place(id: CommandId, at: Position): void {
+    const early = this.#byCommand.get(id)?.filter(({ placed }) => placed !== undefined) ?? [];
+    for (const request of early) {
+      this.#remove(request);
+      request.placed?.(at);
+    }
   }
 
   /** Answers the requests that have timed out; returns when the next one will, or null when none is left. */

@@ -2,7 +2,7 @@
 // the replies that its clients receive.
 
 import type { Command, CommandId, Json, NodeId, Position, Status } from './contract.ts';
-import type { Bytes } from './wire.ts';
+import type { Bytes, Parcel } from './wire.ts';
 
 /** An 'unknown' command may or may not have happened; checks must allow for both. */
 export type Reply =
@@ -84,18 +84,30 @@ export type NodeEvent =
   | { readonly type: 'clock'; readonly errorMs: number }
   | { readonly type: 'trace'; readonly name: string; readonly detail?: Json | undefined };
 
+/** The length of a log's entries as JSON texts: of those that its last replacement wrote, and of those since then. */
+export type LogSize = { readonly replaced: number; readonly since: number };
+
 /** What a replica needs from its surroundings. Implemented by sim/node.ts and node/host/host.ts. */
 export interface Ports {
   now(): number;
   wallClock(): number;
   random(): number;
   send(to: NodeId, frame: Uint8Array): void;
+  /** Takes the place of send() where the receiver is in the same process and may share the message. */
+  readonly hand?: ((to: NodeId, parcel: Parcel) => void) | undefined;
   /**
-   * Appends with group commit. durable() is called in order, once the entries survive any crash. It must never re-enter
-   * Replica: it queues.
+   * Appends entries, as JSON texts, with group commit. durable() is called in order, once they survive any crash. It
+   * must never re-enter Replica: it queues.
    */
-  append(entries: readonly Json[], durable: () => void): void;
-  replace(entries: readonly Json[], durable: () => void): void;
+  append(entries: readonly string[], durable: () => void): void;
+  /** Replaces the whole log, all or nothing. */
+  replace(entries: readonly string[], durable: () => void): void;
+  /**
+   * Replaces what was handed over before this call, in the background. The entries become text there, so they must not
+   * change. A crash leaves the old log or the new one. There is one compaction at a time. done() receives the length of
+   * the texts, or null if a replacement has overtaken it; the rule of durable() holds for it too.
+   */
+  compact(entries: readonly Json[], done: (size: number | null) => void): void;
   setTimer(name: string, afterMs: number): void;
   setAlarm(name: string, wallClockMs: number): void;
   clearTimer(name: string): void;

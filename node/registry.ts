@@ -9,6 +9,7 @@ const REGISTERED: { readonly [name: string]: () => Promise<AnyProtocol> } = {
   paxos: async () => (await import('./protocols/paxos.ts')).paxos,
   stick: async () => (await import('./protocols/stick.ts')).stick,
   yasp: async () => (await import('./protocols/yasp.ts')).yasp,
+  ccf: async () => (await import('./protocols/ccf.ts')).ccf,
 };
 
 export const PROTOCOL_NAMES: readonly string[] = Object.keys(REGISTERED);

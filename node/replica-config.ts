@@ -18,9 +18,14 @@ export type ReplicaConfig = {
   readonly run: string;
   /** Counts the starts of this node, from 1. */
   readonly life: number;
+  /** The log is compacted when it has grown by so much, and by half, since the last time. */
+  readonly compactAfterBytes?: number;
   /** Whether earlier lives wrote to a disk that is empty now. The host finds out. */
   readonly diskLost?: boolean;
 };
+
+/** By default, shorter logs are not worth a compaction. */
+export const COMPACT_AFTER_BYTES = 1 << 20;
 
 /** Which of the events 'sent', 'received' and 'durable' are kept. */
 export type Detail = 'messages' | 'sampled' | 'totals';

@@ -13,10 +13,13 @@ type Script = Partial<Machine<Json, Json>>;
 /** A replica with a scripted machine. Its frames, writes, replies and events are recorded. */
 function rig(
   script: (env: Env<Json, Json, Json>) => Script,
-  more: { atFollower?: 'forward' | 'redirect'; self?: NodeId } = {},
+  more: { atFollower?: 'forward' | 'redirect'; self?: NodeId; compactAfterBytes?: number } = {},
 ) {
   const sent: { to: NodeId; kind: string; body: Json | undefined }[] = [];
-  const writes: { entries: readonly Json[]; replaces: boolean; durable: () => void }[] = [];
+  const writes: { how: 'append' | 'replace' | 'compact'; entries: readonly Json[]; durable: () => void }[] = [];
+  const write = (how: 'append' | 'replace' | 'compact') => (texts: readonly string[], durable: () => void) => {
+    writes.push({ how, entries: texts.map((text) => JSON.parse(text) as Json), durable });
+  };
   const replies: { id: string; reply: Reply }[] = [];
   const events: NodeEvent[] = [];
   const status: { current: Status } = {
@@ -31,8 +34,9 @@ function rig(
       if (typeof part === 'string') throw new Error(part);
       sent.push({ to, kind: part.kind, body: decodeBody(part.chunk, NODE_BYTES) });
     },
-    append: (entries, durable) => writes.push({ entries, replaces: false, durable }),
-    replace: (entries, durable) => writes.push({ entries, replaces: true, durable }),
+    append: write('append'),
+    replace: write('replace'),
+    compact: (entries, done) => writes.push({ how: 'compact', entries, durable: () => done(200) }),
     setTimer: () => {},
     setAlarm: () => {},
     clearTimer: () => {},
@@ -51,20 +55,25 @@ function rig(
     atFollower: more.atFollower ?? 'forward',
     run: 'r',
     life: 1,
+    ...(more.compactAfterBytes === undefined ? {} : { compactAfterBytes: more.compactAfterBytes }),
   } as const;
+  let env: Env<Json, Json, Json> | null = null;
   const scripted = protocol<Json, Json, Json>({
     name: 'scripted',
     summary: '',
     defaults: {},
     epochsRiseWithSlot: true,
-    create: (env) => ({
-      start: () => {},
-      message: () => {},
-      timer: () => {},
-      commands: () => {},
-      status: () => status.current,
-      ...script(env),
-    }),
+    create: (given) => {
+      env = given;
+      return {
+        start: () => {},
+        message: () => {},
+        timer: () => {},
+        commands: () => {},
+        status: () => status.current,
+        ...script(given),
+      };
+    },
   });
   const replica = new Replica(scripted, config, ports);
   const turn = () => {
@@ -89,7 +98,7 @@ function rig(
     replica.deliver({ type: 'command', command });
     turn();
   };
-  return { replica, sent, writes, replies, events, status, turn, from, ask };
+  return { replica, sent, writes, replies, events, status, turn, from, ask, env: () => env };
 }
 
 const put = (id: string): Command => ({ id, op: { type: 'put', key: 'x', value: id } });
@@ -122,11 +131,84 @@ describe('durability', () => {
     lab.from('n2', 'go');
     lab.from('n2', 'checkpoint');
     for (const { durable } of lab.writes) durable();
-    expect(lab.writes.map(({ entries, replaces }) => ({ entries, replaces }))).toEqual([
-      { entries: ['a', 'b', 'c'], replaces: false },
-      { entries: ['whole', 'b', 'c'], replaces: true },
+    expect(lab.writes.map(({ how, entries }) => [how, entries])).toEqual([
+      ['append', ['a', 'b', 'c']],
+      ['replace', ['whole', 'b', 'c']],
     ]);
     expect(lab.sent).toHaveLength(2);
+  });
+
+  test('what is persisted is the entry as it was then, not what became of it later in the turn', () => {
+    const lab = rig((env) => ({
+      message: () => {
+        const vote = { term: 1, extra: undefined };
+        env.persist(vote);
+        vote.term = 2;
+      },
+    }));
+    lab.from('n2', 'go');
+    expect(lab.writes[0]?.entries).toEqual([{ term: 1 }]);
+  });
+
+  test('a send waits for what was persisted around a compaction, and not for the compaction', () => {
+    const lab = rig((env) => ({
+      message: () => {
+        env.persist('a');
+        env.compact?.(['short']);
+        env.send('n2', 'after a');
+        env.persist('b');
+        env.send('n2', 'after b');
+      },
+    }));
+    lab.from('n2', 'go');
+    expect(lab.writes.map(({ how, entries }) => [how, entries])).toEqual([
+      ['append', ['a']],
+      ['compact', ['short']],
+      ['append', ['b']],
+    ]);
+    lab.writes[0]?.durable();
+    expect(lab.sent.map(({ body }) => body)).toEqual(['after a']);
+    lab.writes[2]?.durable();
+    expect(lab.sent).toHaveLength(2);
+  });
+
+  test('an installed state answers the clients whose commands it has, and the machine gets the others again', () => {
+    const source = rig((env) => ({ commands: ([command]) => env.commit(command ?? null, { epoch: 1, slot: 1 }) }));
+    source.ask(put('c1:1'));
+    const state = (source.env() as Env<Json, Json, Json>).snapshot();
+    const received: string[][] = [];
+    const lab = rig((env) => ({
+      message: () => env.restore(state.state, state.at),
+      commands: (batch) => received.push(batch.map(({ id }) => id)),
+    }));
+    lab.ask(put('c1:1'));
+    lab.ask(put('c2:1'));
+    lab.from('n2', 'state');
+    expect(lab.replies).toEqual([{ id: 'c1:1', reply: { outcome: 'ok', value: null, at: { epoch: 1, slot: 1 } } }]);
+    expect(received).toEqual([['c1:1'], ['c2:1'], ['c2:1']]);
+  });
+
+  test('the machine compacts its log once that has grown by half, and not during a compaction', () => {
+    const lab = rig(
+      (env) => ({
+        message: (_from, message) => env.persist(message),
+        compact: () => env.compact?.(['short']),
+      }),
+      { compactAfterBytes: 50 },
+    );
+    const compactions = (...texts: readonly string[]) => {
+      for (const text of texts) lab.from('n2', text);
+      return lab.writes.splice(0).filter(({ how }) => how === 'compact');
+    };
+    const twenty = 'x'.repeat(18);
+    expect(compactions(twenty, twenty)).toEqual([]);
+    const [first] = compactions(twenty, 'y');
+    expect(first?.entries).toEqual(['short']);
+    expect(compactions(twenty, twenty, twenty, twenty, twenty)).toEqual([]);
+    // It has written 200 characters. Half as many have to follow.
+    first?.durable();
+    expect(compactions('y')).toEqual([]);
+    expect(compactions('y')).toHaveLength(1);
   });
 
   test('a message to self arrives in a later turn, only when durable', () => {

@@ -8,20 +8,24 @@
 import { assert } from './assert.ts';
 import { Clients } from './clients.ts';
 import type { AnyProtocol, Command, CommandId, Env, Json, Machine, NodeId, Position, Status } from './contract.ts';
+import { jsonBytes } from './json-bytes.ts';
 import { commandOf } from './kit/shape.ts';
 import { KeyValue } from './kv.ts';
+import { leads } from './leads.ts';
 import { changesMembers } from './options.ts';
 import { Outbox } from './outbox.ts';
-import type { Ports } from './ports.ts';
+import type { LogSize, Ports } from './ports.ts';
 import type { ReplicaConfig } from './replica-config.ts';
 import { Slots } from './slots.ts';
 import type { Transaction } from './slots.ts';
-import { decodeBody, decodeFrame, Reassembler, utf8Bytes } from './wire.ts';
+import { decodeBody, decodeFrame, type Parcel, Reassembler } from './wire.ts';
 
 export type Input =
-  | { readonly type: 'start'; readonly entries: readonly Json[] }
+  | { readonly type: 'start'; readonly entries: readonly Json[]; readonly log?: LogSize }
   | { readonly type: 'message'; readonly from: NodeId; readonly message: Json }
   | { readonly type: 'timer'; readonly name: string }
+  /** Asks a leader to make this node the leader; null: whichever is ready first. */
+  | { readonly type: 'transfer'; readonly to: NodeId | null }
   /** `from` is the node that forwarded the command; it is absent for a client of this node. */
   | { readonly type: 'command'; readonly command: Command; readonly from?: NodeId };
 
@@ -43,6 +47,8 @@ export class Replica {
    * fire.
    */
   readonly #firing = new Set<string>();
+  /** Commands that the machine receives again, because a state was installed while they waited. */
+  #again: readonly Command[] = [];
   #reads: { readonly command: Command; readonly afterSlot: number }[] = [];
   #started = false;
   #status: Status;
@@ -70,18 +76,18 @@ export class Replica {
   /** Queues an input for the next turn. */
   deliver(input: Input): void {
     if (input.type === 'timer') this.#firing.add(input.name);
-    else if (input.type === 'command')
-      this.#ports.emit({
-        type: 'arrived',
-        id: input.command.id,
-        ...(input.from === undefined ? {} : { from: input.from }),
-      });
+    else if (input.type === 'command') {
+      const { command, from } = input;
+      const { id } = command;
+      this.#ports.emit(from === undefined ? { type: 'arrived', id } : { type: 'arrived', id, from });
+    }
     this.#inputs.push(input);
   }
 
   /** Queues a datagram for the next turn. Corrupt and foreign ones are counted and dropped. */
-  receive(frame: Uint8Array): void {
-    const part = decodeFrame(frame, this.#ports.bytes);
+  receive(frame: Uint8Array | Parcel): void {
+    const isEncoded = frame instanceof Uint8Array;
+    const part = isEncoded ? decodeFrame(frame, this.#ports.bytes) : frame;
     if (part === 'corrupt' || part === 'foreign') {
       this.counters[part]++;
       return;
@@ -110,7 +116,7 @@ export class Replica {
       this.counters.oversized++;
       return;
     }
-    const json = decodeBody(body, this.#ports.bytes);
+    const json = isEncoded ? decodeBody(body, this.#ports.bytes) : frame.json;
     if (json === undefined) this.counters.corrupt++;
     else if (part.kind === 'message') this.#inputs.push({ type: 'message', from: part.from, message: json });
     else if (part.kind === 'reply') this.#clients.replyArrived(json);
@@ -132,23 +138,35 @@ export class Replica {
       if (input.type === 'start') {
         assert(!this.#started, 'a replica starts once');
         this.#started = true;
+        if (input.log !== undefined) this.#outbox.opened(input.log);
         this.#machine.start(input.entries);
       } else if (!this.#started) continue;
       else if (input.type === 'message') this.#machine.message(input.from, input.message);
       else if (input.type === 'timer') {
         if (this.#firing.delete(input.name)) this.#machine.timer(input.name);
+      } else if (input.type === 'transfer') {
+        if (this.canHandOver) this.#machine.transferLeadership?.(input.to);
       } else if (this.#accept(input.command, input.from ?? null)) commands.push(input.command);
     }
     if (!this.#started) return;
-    const open = commands.filter((command) => this.#isOpen(command));
-    if (open.length > 0) this.#machine.commands(open);
+    if (this.#again.length + commands.length > 0) {
+      const open = [...this.#again, ...commands].filter((command) => this.#isOpen(command));
+      this.#again = [];
+      if (open.length > 0) this.#machine.commands(open);
+    }
     this.#machine.turn?.();
+    if (this.#outbox.isLong) this.#machine.compact?.();
     this.#observeStatus();
     this.#outbox.flush();
   }
 
   status(): Status {
     return this.#machine.status();
+  }
+
+  /** Whether this node leads, and can make another one the leader. */
+  get canHandOver(): boolean {
+    return this.#machine.transferLeadership !== undefined && leads(this.config.self, this.#machine.status());
   }
 
   /** No client of this node waits for this command any longer. */
@@ -183,7 +201,8 @@ export class Replica {
       op.type === 'reconfigure' &&
       !(
         changesMembers(this.protocol, this.config.options) &&
-        [...op.add, ...op.remove].every((node) => this.#peers.has(node))
+        (op.learn === undefined || this.protocol.learners === true) &&
+        [...op.add, ...op.remove, ...(op.learn ?? [])].every((node) => this.#peers.has(node))
       )
     ) {
       this.#clients.refuse(id, from);
@@ -237,7 +256,7 @@ export class Replica {
     const value = command === null ? null : this.#kv.apply(command, at);
     this.#slots.commit(at);
     this.#ports.emit({ type: 'committed', command, at, value });
-    if (command !== null) {
+    if (command !== null && this.#clients.knows(command.id)) {
       const answer = this.#kv.answered(command.id);
       if (answer !== undefined) this.#clients.applied(command.id, answer);
     }
@@ -266,7 +285,7 @@ export class Replica {
       maxMessageBytes: config.maxMessageBytes,
       address: (id) => {
         const address = config.addresses[id];
-        assert(address !== undefined, `no address of ${id}`);
+        assert(address !== undefined, () => `no address of ${id}`);
         return address;
       },
       now: () => ports.now(),
@@ -274,6 +293,7 @@ export class Replica {
       random: () => ports.random(),
       persist: (...entries) => outbox.persist(entries),
       checkpoint: (entries) => outbox.checkpoint(entries),
+      compact: (entries) => outbox.compact(entries),
       send: (to, message) => outbox.send(to, message),
       sendBeforeDurable: (to, message) => outbox.sendBeforeDurable(to, message),
       place: (id, at) => {
@@ -290,12 +310,13 @@ export class Replica {
         this.#reads.push({ command, afterSlot });
         this.#serveReads();
       },
-      sizeOf: (message) => utf8Bytes(JSON.stringify(message)),
+      sizeOf: jsonBytes,
       snapshot: () => ({ state: this.#kv.snapshot(), at: this.#slots.last }),
       restore: (state, at) => {
         assert(at.slot >= this.#slots.applied, `restore goes back from slot ${this.#slots.applied} to ${at.slot}`);
         this.#kv.restore(state);
         this.#slots.restore(at);
+        this.#again = this.#clients.restored((id) => this.#kv.answered(id));
         ports.emit({ type: 'restored', at });
       },
       setTimer: (name, afterMs) => {

@@ -5,6 +5,9 @@ import type { CommandId, Position } from './contract.ts';
 /** The state of a transaction, as GET /tx/<epoch>.<slot> answers it. */
 export type Transaction = 'Unknown' | 'Pending' | 'Committed' | 'Invalid';
 
+/** Of so many epochs the slots are remembered. STICK has a new one up to 40 times a second. */
+export const MOST_RANGES = 100_000;
+
 export class Slots {
   applied = 0;
   readonly #epochsRise: boolean;
@@ -32,7 +35,9 @@ export class Slots {
   commit(at: Position): void {
     this.applied = at.slot;
     this.#placed.delete(at.slot);
-    if (this.#ranges.at(-1)?.epoch !== at.epoch) this.#ranges.push({ slot: at.slot, epoch: at.epoch });
+    if (this.#ranges.at(-1)?.epoch === at.epoch) return;
+    this.#ranges.push({ slot: at.slot, epoch: at.epoch });
+    if (this.#ranges.length > 2 * MOST_RANGES) this.#ranges = this.#ranges.slice(-MOST_RANGES);
   }
 
   restore(at: Position): void {
@@ -51,7 +56,7 @@ export class Slots {
     return this.#placed.get(at.slot)?.epoch === at.epoch ? 'Pending' : 'Unknown';
   }
 
-  /** Returns null for slots that only a snapshot covers. */
+  /** Returns null for slots that only a snapshot covers, and for very old ones. */
   #epochOf(slot: number): number | null {
     let low = 0;
     let high = this.#ranges.length;

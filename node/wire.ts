@@ -23,8 +23,8 @@ export interface Bytes {
   readonly mac?: ((bytes: Uint8Array) => Uint8Array) | undefined;
 }
 
-/** A probe measures a link. The host handles it before any replica sees it. */
-const KINDS = ['message', 'command', 'reply', 'probe'] as const;
+/** The host handles the last three itself: a probe measures a link, the others are of clients (client-channel.ts). */
+const KINDS = ['message', 'command', 'reply', 'probe', 'request', 'response'] as const;
 export type Kind = (typeof KINDS)[number];
 
 export type Header = {
@@ -40,6 +40,12 @@ export type Part = Header & {
   readonly parts: number;
   readonly chunk: Uint8Array;
 };
+
+/**
+ * A frame that the simulator hands over without encoding it. `length` is that of its datagram, `json` the whole
+ * message, and `chunk` is empty.
+ */
+export type Parcel = Part & { readonly length: number; readonly frameBytes: number; readonly json: Json };
 
 const VERSION = { plain: 1, signed: 2 } as const;
 const FIXED_BYTES = 20;
@@ -135,6 +141,34 @@ export function encodeFrames(
     frames.push(frame);
   }
   return frames;
+}
+
+const EMPTY = new Uint8Array();
+
+/** The frames that encodeFrames would make of a body of this size. */
+export function parcelsOf(
+  header: Header,
+  firstFrame: number,
+  json: Json,
+  size: number,
+  frameBytes: number,
+  bytes: Bytes,
+): readonly Parcel[] {
+  const { run, from, to, life, kind } = header;
+  const room = roomIn(header, frameBytes, bytes);
+  const parts = Math.ceil(size / room);
+  const parcels: Parcel[] = [];
+  for (let part = 0; part < parts; part++) {
+    const length = frameBytes - room + Math.min(room, size - part * room);
+    const frame = firstFrame + part;
+    parcels.push({ run, from, to, kind, life, frame, part, parts, chunk: EMPTY, length, frameBytes, json });
+  }
+  return parcels;
+}
+
+/** Of how many frames its message consists, before it is decoded. */
+export function partsIn(frame: Uint8Array | Parcel): number {
+  return frame instanceof Uint8Array ? Math.max(1, readU32(frame, 16) & 0xffff) : frame.parts;
 }
 
 /** The kind of a datagram, before it is decoded. Undefined if it has none. */
@@ -291,6 +325,7 @@ function depthOf(body: Uint8Array): number {
 /** The length of a text in UTF-8, found without encoding it. */
 export function utf8Bytes(text: string): number {
   let bytes = text.length;
+  if (!/[\u0080-\uffff]/.test(text)) return bytes;
   for (let index = 0; index < text.length; index++) {
     const unit = text.charCodeAt(index);
     if (unit < 0x80) continue;

@@ -3,10 +3,12 @@
 // not claim is only a finding.
 
 import type { AnySubject, Claim } from '../node/contract.ts';
+import { CHECKS, isTraffic } from './checks/all.ts';
 import { EXIT } from './errors.ts';
 import type { Check, LabEvent, Plan, Summary, Verdict, Workload } from './kinds.ts';
 import { Measurement } from './metrics/measurement.ts';
 import { missedThresholds } from './metrics/thresholds.ts';
+import type { Swap } from './spool/spool.ts';
 import { ATTACHED } from './systems/spec.ts';
 
 export type JudgeRegistry = {
@@ -14,6 +16,8 @@ export type JudgeRegistry = {
   readonly protocol: AnySubject;
   readonly workload: Workload;
   readonly checks: readonly Check[];
+  /** Without it, all that is remembered of the commands stays in memory. */
+  readonly swap?: Swap;
 };
 
 export interface Judge {
@@ -32,13 +36,16 @@ export function judge(plan: Plan, registry: JudgeRegistry, older = false): Judge
   const isAble = ({ reads, claim }: Check) =>
     plan.system === undefined || (reads === 'clients' && (restarts || claim !== 'durability'));
   const left = registry.checks.filter((check) => !isAble(check));
-  const checks = registry.checks.filter(isAble).map((check) => check.begin(plan, registry.workload.model));
-  const measurement = new Measurement(plan, registry.protocol, older);
+  const checks = registry.checks
+    .filter(isAble)
+    .map((check) => check.begin(plan, registry.workload.model, registry.swap));
+  const readsTraffic = registry.checks.some((check) => !CHECKS.includes(check));
+  const measurement = new Measurement(plan, registry.protocol, older, registry.swap);
   const claims = registry.protocol.claims?.(plan.options) ?? ALL_CLAIMS;
   let summary: Summary | null = null;
   return {
     observe(event) {
-      for (const check of checks) check.observe(event);
+      if (readsTraffic || !isTraffic(event)) for (const check of checks) check.observe(event);
       measurement.observe(event);
     },
     finish(partial) {
@@ -58,6 +65,7 @@ export function judge(plan: Plan, registry: JudgeRegistry, older = false): Judge
         baseline: baselineOf(partial, verdicts, noBaseline),
         metrics: measured.metrics,
         regions: measured.regions,
+        ...(measured.phases === undefined ? {} : { phases: measured.phases }),
         expected: measured.expected,
         ...(leader === undefined ? {} : { leader }),
         outages: measured.outages,

@@ -4,7 +4,6 @@
 import type { z } from 'zod';
 import type { Certificate, Probes } from '../netem/certificate.ts';
 import type { LinkMatrix } from '../netem/link.ts';
-import type { LinkChange } from '../netem/overlay.ts';
 import type { LinkTrack } from '../netem/schedule.ts';
 import type { LinkCounters, Probe } from '../netem/shaper.ts';
 import type { ClockSpec } from '../node/clock.ts';
@@ -18,22 +17,26 @@ import type {
   NodeId,
   Reconfigure,
 } from '../node/contract.ts';
-import type { DiskChange, DiskKept } from '../node/disk-fault.ts';
 import type { NodeEvent, Reply } from '../node/ports.ts';
 import type { Detail } from '../node/replica-config.ts';
-import type { TriggerPoint } from '../sim/trigger-points.ts';
+import type { CpuCosts } from '../sim/processor.ts';
+import type { Action, Aim } from './actions.ts';
+import type { PlotRequest } from './report/plots/request.ts';
 import type {
   AttributionSummary,
   ExpectedRow,
   Figure,
   Outage,
+  PhaseRow,
   RegionRow,
   RunLeader,
   SilentNode,
   Verdict,
 } from './results.ts';
+import type { Swap } from './spool/spool.ts';
 import type { SystemSpec } from './systems/spec.ts';
 
+export type * from './actions.ts';
 export type * from './results.ts';
 export type { SystemSpec } from './systems/spec.ts';
 
@@ -77,6 +80,8 @@ export type Plan = {
   readonly leader: NodeId | null;
   /** The seed drew that leader. Absent: the experiment pinned it, or there is none. */
   readonly leaderDrawn?: true;
+  /** Reads cost something else than writes, so tables show both. */
+  readonly readsDiffer?: true;
   /** Rows and columns are the ids of the nodes and the regions of the clients. */
   readonly links: LinkMatrix;
   /** How the links change over time without any fault. entries: what it was made of, in words. */
@@ -85,6 +90,12 @@ export type Plan = {
   readonly maxMessageBytes: number;
   readonly frameBytes: number;
   readonly fsyncMs: number | 'real';
+  /** How far a log may grow before it is compacted (ReplicaConfig); absent: as far as is usual. */
+  readonly compactAfterBytes?: number;
+  /** The most time that a simulated node needs for a turn; hunts draw it. Default: none. */
+  readonly turnMs?: number;
+  /** What messages cost the processor of a simulated node; absent: nothing. */
+  readonly cpu?: CpuCosts;
   /**
    * What the container of each node may use; absent: the runner decides. cpus null: all that there are. diskBytes: the
    * log is on a volume in memory of this size; absent: it is on the disk of the machine.
@@ -118,11 +129,19 @@ export type Plan = {
     /** The most commands in one request. */
     readonly batch: number;
     readonly maxSessions: number;
+    /** How clients reach real nodes; absent: over HTTP, or by the client of a system. */
+    readonly path?: 'udp';
+    /** Processes that share the load; absent: the runner decides. */
+    readonly generators?: number;
   };
   readonly warmupMs: number;
   readonly measureMs: number;
   /** How long open commands may still take after the measure window. The run ends earlier when none is left. */
   readonly settleMs: number;
+  /** Parts of the measure window with figures of their own. Times count from the start of the run. */
+  readonly phases?: readonly { readonly name: string; readonly fromMs: number; readonly toMs: number }[];
+  /** What `lab plot` draws; absent: every kind that fits. */
+  readonly plots?: readonly PlotRequest[];
   readonly detail: Detail;
   /**
    * The faults, in order of time. atMs counts from the start of the run, warm-up included. index counts the faults of
@@ -135,69 +154,17 @@ export type Plan = {
     readonly fault: { readonly name: string; readonly index: number; readonly phase: 'begin' | 'middle' | 'end' };
     readonly action: Action;
   }[];
-  readonly thresholds: readonly { readonly metric: string; readonly below?: number; readonly above?: number }[];
+  /** orNone: the figure may also have no value, where the protocol has no such thing. */
+  readonly thresholds: readonly {
+    readonly metric: string;
+    readonly below?: number;
+    readonly above?: number;
+    readonly orNone?: true;
+  }[];
   /** What the experiment expects, in the unit of each figure. violated.CLAIM is a percentage of the repetitions. */
   readonly predictions?: readonly { readonly figure: string; readonly value: number }[];
   /** What the user should know before the run. */
   readonly warnings: readonly string[];
-};
-
-/** Which nodes a fault means when it happens. spare: the next node that waits to join. */
-export type Selector = NodeId | 'leader' | 'any-follower' | 'any' | 'all' | 'spare' | { readonly region: string };
-
-/** The links from some nodes to others, in this direction only. */
-export type Side = { readonly from: readonly Selector[]; readonly to: readonly Selector[] | 'others' };
-
-/** What a container may use. cpus may be a fraction, such as 0.1. Absent: as it is; null: back to the plan. */
-export type LimitChange = { readonly cpus?: number | null; readonly memoryBytes?: number | null };
-
-/** Everything that a runner can do to a cluster. Faults are made of these actions; a runner lists those it supports. */
-export type Action =
-  /** start does nothing to a node that is up; restart crashes it first. */
-  | { readonly type: 'start' | 'restart' | 'pause' | 'resume'; readonly node: Selector }
-  /** Takes the network device of a node away, with all that the kernel holds for it, or gives the node a new one. */
-  | { readonly type: 'detach' | 'attach'; readonly node: Selector }
-  /** The kernel may end a node that has too little memory. */
-  | ({ readonly type: 'limit'; readonly node: Selector } & LimitChange)
-  /** Ends the node in order, or kills it when that takes longer than graceMs. */
-  | { readonly type: 'stop'; readonly node: Selector; readonly graceMs: number }
-  /** during fsync: kills each node in the next flush that it begins, and delays the rest of the fault by that wait. */
-  | { readonly type: 'crash'; readonly node: Selector; readonly disk: DiskKept; readonly during?: 'fsync' }
-  /** Cuts links under the name of an overlay; null takes the overlay off. */
-  | { readonly type: 'cut'; readonly overlay: string; readonly cuts: readonly Side[] | null }
-  /** Changes links under the name of an overlay. Where two changes meet on one link, the later one holds. */
-  | {
-      readonly type: 'links';
-      readonly overlay: string;
-      readonly changes: readonly (Side & { readonly change: LinkChange })[] | null;
-    }
-  /** stepMs is added to the present offset; null: back to the clock of the plan. */
-  | {
-      readonly type: 'clock';
-      readonly node: Selector;
-      readonly change: (Partial<ClockSpec> & { readonly stepMs?: number }) | null;
-    }
-  /** null: back to the disk of the plan. */
-  | { readonly type: 'disk'; readonly node: Selector; readonly change: DiskChange | null }
-  /** Changes the members. The rest of the fault waits for the answer, and does not happen unless that is ok. */
-  | { readonly type: 'reconfigure'; readonly add: readonly Selector[]; readonly remove: readonly Selector[] }
-  /** Lets commands arrive so many times as fast as planned. The factors of several faults multiply. */
-  | { readonly type: 'load'; readonly factor: number };
-
-/**
- * Binds a fault to a moment instead of a time. From its planned time on, the fault waits until one node has gone
- * through all these moments in order, and happens afterMs later. With 0 it happens at that very instant, in the middle
- * of what the node does. `any` then means this node.
- */
-export type Aim = {
-  readonly moments: readonly TriggerPoint[];
-  /** How many times the moments are let pass first. */
-  readonly passes: number;
-  /** Absent: whichever node comes first. */
-  readonly node?: NodeId;
-  readonly afterMs: number;
-  /** Nothing of the fault happens from this time on. */
-  readonly untilMs: number;
 };
 
 /** Everything that happened, in one stream: events of nodes, of clients (node 'load') and of the lab (node 'lab'). */
@@ -266,7 +233,7 @@ export type RunEvent =
       readonly name: string;
       readonly index: number;
       readonly nodes: readonly NodeId[];
-      /** Of a partition that begins: 'n1 n2 | n3', or 'n1 -> n2' one way. */
+      /** Of a partition that begins: 'n1 n2 | n3', or 'n1 -> n2' one way; who hands the leadership over to whom. */
       readonly sides?: string;
     };
 
@@ -322,8 +289,9 @@ export interface Check {
    * they report nothing.
    */
   readonly reads?: 'clients';
+  /** swap: a place outside memory for what the check remembers of a long run. */
   // oxlint-disable-next-line typescript/no-explicit-any -- any workload's model
-  begin(plan: Plan, model: Model<any>): { observe(event: LabEvent): void; finish(): Verdict };
+  begin(plan: Plan, model: Model<any>, swap?: Swap): { observe(event: LabEvent): void; finish(): Verdict };
 }
 
 /** A place to which the events and the summary of each run are written. */
@@ -369,12 +337,24 @@ export type RunContext = {
   readonly began?: (unixMs: number) => void;
   /** Is told each phase of the start, where time is real. A start that has to be repeated begins with the first. */
   readonly reached?: (phase: StartPhase) => void;
+  /** Is told the machine of the nodes, where that is not the lab's own. */
+  readonly ranOn?: (machine: Machine) => void;
   /** Set by Ctrl-C: the runner ends early, leaves nothing behind and returns. */
   readonly stop: { readonly requested: boolean };
   /** An existing folder for this run. */
   readonly folder: string;
   /** Takes a few words on what is happening, and the share of the run that is done. */
   readonly progress: (text: string, share: number) => void;
+};
+
+/** What results say about the machine that was measured. */
+export type Machine = {
+  readonly node: string;
+  readonly os: { readonly platform: string; readonly kernel: string; readonly arch: string };
+  readonly cpu: { readonly model: string; readonly cores: number };
+  readonly memoryBytes: number;
+  /** Over one, five and fifteen minutes, when the command began. */
+  readonly loadAverage: readonly number[];
 };
 
 /** notice: why this is not the best shaper of the runner, and what would help. */
@@ -412,6 +392,8 @@ export type Summary = {
   /** By the names in docs/reference/metrics.md. */
   readonly metrics: { readonly [name: string]: Figure };
   readonly regions: readonly RegionRow[];
+  /** Those that the run has completed. Absent: the plan has none. */
+  readonly phases?: readonly PhaseRow[];
   readonly expected: readonly ExpectedRow[];
   /** Absent: nobody led, leadership is not stable, or an older lab wrote the summary. */
   readonly leader?: RunLeader;

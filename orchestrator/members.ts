@@ -1,6 +1,6 @@
 // Who is a member, and what a plan tells each replica. Only the number of its life is missing: the runner counts lives.
 
-import type { NodeId } from '../node/contract.ts';
+import type { NodeId, Reconfigure } from '../node/contract.ts';
 import type { ReplicaConfig } from '../node/replica-config.ts';
 import { LabError } from './errors.ts';
 import type { Plan } from './kinds.ts';
@@ -15,19 +15,33 @@ export function membersOf({
 }
 
 /** A change of membership that was answered with ok, and the slot at which it was committed. */
-export type Change = { readonly slot: number; readonly add: readonly NodeId[]; readonly remove: readonly NodeId[] };
+export type Change = Omit<Reconfigure, 'type'> & { readonly slot: number };
 
 /**
- * The members after these changes. They apply in the order of their slots, because an answer may come later than that
- * to the next change.
+ * The members after these changes, without those that only learn. Changes apply in the order of their slots, because an
+ * answer may come later than that to the next change.
  */
 export function membersAfter(members: readonly NodeId[], changes: readonly Change[]): readonly NodeId[] {
+  return after(members, changes, ({ add }) => add);
+}
+
+/** The nodes that learn after these changes. */
+export function learnersAfter(changes: readonly Change[]): readonly NodeId[] {
+  return after([], changes, ({ learn = [] }) => learn);
+}
+
+function after(
+  nodes: readonly NodeId[],
+  changes: readonly Change[],
+  joining: (change: Change) => readonly NodeId[],
+): readonly NodeId[] {
   return changes
     .toSorted((a, b) => a.slot - b.slot)
-    .reduce(
-      (now, { add, remove }) => [...now.filter((id) => !remove.includes(id) && !add.includes(id)), ...add],
-      members,
-    );
+    .reduce((now, change) => {
+      const { add, remove, learn = [] } = change;
+      const moved = new Set([...add, ...remove, ...learn]);
+      return [...now.filter((id) => !moved.has(id)), ...joining(change)];
+    }, nodes);
 }
 
 /**
@@ -58,5 +72,6 @@ export function replicaConfigOf(plan: Plan, self: NodeId): Omit<ReplicaConfig, '
     frameBytes: plan.frameBytes,
     atFollower: plan.load.atFollower,
     run: plan.id,
+    ...(plan.compactAfterBytes === undefined ? {} : { compactAfterBytes: plan.compactAfterBytes }),
   };
 }

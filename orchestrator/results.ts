@@ -21,6 +21,9 @@ export type Figure = {
 /** The figures of one client region. */
 export type RegionRow = { readonly region: string; readonly metrics: { readonly [name: string]: Figure } };
 
+/** The figures of one phase of a run. */
+export type PhaseRow = { readonly name: string; readonly metrics: { readonly [name: string]: Figure } };
+
 /** The latency that the network allows one client region, beside what was measured. Regions are never pooled. */
 export type ExpectedRow = {
   readonly region: string;

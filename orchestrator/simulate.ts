@@ -23,7 +23,8 @@ import { simulatedProbes } from './probing.ts';
 /** How often the simulator checks whether the run is over. */
 const SLICE_MS = 250;
 /** At the highest load a slice takes minutes, but Ctrl-C must be heard within seconds. */
-const BREATH_MS = 5;
+const STEP_MS = 5;
+const EVENTS_PER_BREATH = 1_000;
 
 type RunRegistry = Pick<Registry, 'protocols' | 'workloads'>;
 
@@ -57,10 +58,13 @@ export function createSimulator(
     async run(plan, context) {
       const run = new SimulatedRun(plan, bytes, context.emit, registry);
       const endMs = plan.warmupMs + plan.measureMs + plan.settleMs;
+      let events = EVENTS_PER_BREATH;
       while (!run.finished && run.world.nowMs < endMs && !context.stop.requested) {
         const untilMs = Math.min(endMs, run.world.nowMs + SLICE_MS);
         while (run.world.nowMs < untilMs && !context.stop.requested) {
-          run.world.advance(Math.min(untilMs, run.world.nowMs + BREATH_MS));
+          events += run.world.advance(Math.min(untilMs, run.world.nowMs + STEP_MS));
+          if (events < EVENTS_PER_BREATH) continue;
+          events = 0;
           checkRoom(plan, run.commands, run.world.nowMs, memory());
           await breathe();
         }
@@ -106,6 +110,8 @@ class SimulatedRun {
         replicas: plan.nodes.map(({ id }) => replicaConfigOf(plan, id)),
         clocks: Object.fromEntries(plan.nodes.map(({ id, clock }) => [id, clock])),
         fsyncMs: simulatedFsyncMs(plan),
+        ...(plan.turnMs === undefined ? {} : { turnMs: plan.turnMs }),
+        cpu: plan.cpu,
         requestTimeoutMs: plan.load.timeoutMs,
       },
       emit,
@@ -188,8 +194,11 @@ class SimulatedRun {
       },
       inFlush: (node, strike) => this.#inFlush.set(node, [...(this.#inFlush.get(node) ?? []), strike]),
       perform: (action, done) => {
-        this.#perform(action);
-        done(true);
+        if (action.type === 'stop') this.#stop(action, done);
+        else {
+          this.#perform(action);
+          done();
+        }
       },
       ask: (node, command, answer) => this.world.request(node, command, answer),
       membersAre: (members) => this.#sessions.membersAre(members),
@@ -203,14 +212,26 @@ class SimulatedRun {
     for (const strike of strikes) strike();
   }
 
+  /** Calls back when the last node has ended. */
+  #stop({ nodes, graceMs }: Extract<ResolvedAction, { type: 'stop' }>, done: () => void): void {
+    let up = nodes.length;
+    if (up === 0) done();
+    for (const node of nodes)
+      this.world.stop(node, graceMs, () => {
+        if (--up === 0) done();
+      });
+  }
+
   #perform(action: ResolvedAction): void {
     const { world } = this;
     switch (action.type) {
       case 'crash':
         for (const node of action.nodes) world.crash(node, action.disk);
         return;
+      case 'transfer':
+        for (const node of action.nodes) world.transferLeadership(node, action.to);
+        return;
       case 'start':
-      case 'stop':
       case 'restart':
       case 'pause':
       case 'resume':

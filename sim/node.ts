@@ -8,14 +8,19 @@ import type { Clock, ClockChange } from '../node/clock.ts';
 import type { Command, CommandId, NodeId, Status } from '../node/contract.ts';
 import { DISK_TRACES } from '../node/disk-fault.ts';
 import type { DiskChange, DiskKept } from '../node/disk-fault.ts';
+import { handOver } from '../node/hand-over.ts';
+import { jsonBytes } from '../node/json-bytes.ts';
 import { randomStream } from '../node/kit/random.ts';
 import { PendingRequests } from '../node/pending-requests.ts';
 import type { NodeEvent, Ports, Reply } from '../node/ports.ts';
 import { isKept } from '../node/replica-config.ts';
 import type { ReplicaConfig } from '../node/replica-config.ts';
 import { Replica } from '../node/replica.ts';
+import { type Parcel, partsIn } from '../node/wire.ts';
 import { Disk } from './disk.ts';
+import { enveloped } from './envelope.ts';
 import type { NodePorts } from './node-ports.ts';
+import { Processor } from './processor.ts';
 import { Timers } from './timers.ts';
 import { TriggerPoints } from './trigger-points.ts';
 
@@ -25,7 +30,13 @@ type Life = {
   readonly timers: Timers;
   readonly pending: PendingRequests;
   readonly traffic: { sent: number; received: number; lost: number; bytes: number; fsyncs: number };
-  /** Inputs that arrived while the process was paused. */
+  /** Whether it still works on its last turn. */
+  busy: boolean;
+  /** Draws the time that a turn takes. */
+  readonly turnMs: () => number;
+  /** Null where messages cost no time. */
+  readonly processor: Processor | null;
+  /** Inputs that arrived while the process was busy or paused. */
   readonly held: (() => void)[];
   heldFrames: number;
   readonly triggerPoints: TriggerPoints;
@@ -35,6 +46,7 @@ type Life = {
 const MAX_HELD_FRAMES = 4096;
 /** A machine that keeps sending to itself would stop time. */
 const MAX_TURNS_PER_INSTANT = 1000;
+const ENDLESS_TURNS = `more than ${MAX_TURNS_PER_INSTANT} turns in one instant`;
 const UNREACHABLE: Reply = { outcome: 'unknown', reason: 'connection' };
 
 export class SimulatedNode {
@@ -48,6 +60,8 @@ export class SimulatedNode {
   /** The last life that has ended. Its machine may still be in the middle of a turn, of which nothing may leave. */
   #endedLife = 0;
   #paused = false;
+  /** Set while the node hands its leadership over before it ends in order: what follows its end. */
+  #leaving: { readonly isDone: () => boolean; readonly next: (() => void)[] } | null = null;
   /** Clock errors are reported only once there has been one. */
   #clockErred = false;
   #sequence = 0;
@@ -64,12 +78,13 @@ export class SimulatedNode {
       later: (afterMs, run) => ports.at(ports.now() + afterMs, () => this.#input(run)),
       flushing: () => ports.triggered(this.id, 'flush'),
       flushed: (entries, bytes, tookMs) => this.#flushed(entries, bytes, tookMs),
+      compacted: () => this.#life?.triggerPoints.durable(),
       failed: (fault) => this.#diskFailed(fault),
     });
   }
 
   get isUp(): boolean {
-    return this.#life !== null;
+    return this.#life !== null && this.#leaving === null;
   }
 
   status(): Status | null {
@@ -82,10 +97,11 @@ export class SimulatedNode {
 
   /** Starts a new life from what the disk kept, unless the node is up. A node whose log is damaged does not start. */
   start(): void {
+    if (this.#leaving !== null) this.#leaving.next.push(() => this.start());
     if (this.#life !== null) return;
     const number = ++this.#lives;
-    const log = this.#disk.open();
-    if (log === null) {
+    const found = this.#disk.open();
+    if (found === null) {
       this.#emit(number, { type: 'trace', name: DISK_TRACES.damaged });
       return;
     }
@@ -105,6 +121,9 @@ export class SimulatedNode {
         timers,
         pending: new PendingRequests(this.#ports.requestTimeoutMs, (id) => replica.forget(id)),
         traffic: { sent: 0, received: 0, lost: 0, bytes: 0, fsyncs: 0 },
+        busy: false,
+        turnMs: this.#turnTimes(number),
+        processor: this.#ports.cpu === undefined ? null : new Processor(this.#ports.cpu),
         held: [],
         heldFrames: 0,
         triggerPoints: new TriggerPoints(this.id, (point) => {
@@ -113,8 +132,9 @@ export class SimulatedNode {
         replica,
       };
     });
-    if (log.torn) this.#emit(number, { type: 'trace', name: DISK_TRACES.torn });
-    this.#input(() => this.#life?.replica.deliver({ type: 'start', entries: log.entries }));
+    if (found.torn) this.#emit(number, { type: 'trace', name: DISK_TRACES.torn });
+    const { entries, log } = found;
+    this.#input(() => this.#life?.replica.deliver({ type: 'start', entries, log }));
     this.#ports.triggered(this.id, 'started');
   }
 
@@ -127,6 +147,32 @@ export class SimulatedNode {
     this.#endedLife = life.number;
     this.#disk.crash(mode, randomStream(this.#ports.seed, 'disk', this.id, life.number));
     for (const id of life.pending.commands) this.#answer(life, id, UNREACHABLE);
+    const next = this.#leaving?.next ?? [];
+    this.#leaving = null;
+    for (const run of next) run();
+  }
+
+  /**
+   * Ends in order, so that everything handed to the disk is durable. A leader that can hands over first, for at most
+   * withinMs.
+   */
+  stop(withinMs: number, ended: () => void): void {
+    const life = this.#life;
+    const isDone = life === null || this.#paused || this.#leaving !== null ? null : handOver(life.replica);
+    if (isDone === null) {
+      this.crash('keep');
+      ended();
+      return;
+    }
+    this.#leaving = { isDone, next: [ended] };
+    this.#ports.wake(this);
+    this.#ports.at(this.#ports.now() + withinMs, () => {
+      if (this.#life === life) this.crash('keep');
+    });
+  }
+
+  transferLeadership(to: NodeId | null): void {
+    this.#input(() => this.#life?.replica.deliver({ type: 'transfer', to }));
   }
 
   pause(): void {
@@ -140,9 +186,8 @@ export class SimulatedNode {
     if (life === null || !this.#paused) return;
     this.#paused = false;
     life.heldFrames = 0;
-    for (const run of life.held.splice(0)) this.#input(run);
+    this.#catchUp(life);
     life.timers.resume();
-    this.#ports.wake(this);
   }
 
   changeClock(change: ClockChange | null): void {
@@ -157,11 +202,15 @@ export class SimulatedNode {
     this.#disk.change(change);
   }
 
-  receive(frame: Uint8Array): void {
+  receive(frame: Uint8Array | Parcel): void {
     const life = this.#life;
     if (life === null) return;
     if (this.#paused && ++life.heldFrames > MAX_HELD_FRAMES) life.traffic.lost++;
-    else this.#input(() => life.replica.receive(frame));
+    else
+      this.#input(() => {
+        life.processor?.work(this.#ports.now(), 1 / partsIn(frame), frame.length);
+        life.replica.receive(frame);
+      });
   }
 
   request(command: Command, answer: (reply: Reply) => void): void {
@@ -173,24 +222,52 @@ export class SimulatedNode {
     const nowMs = this.#ports.now();
     life.pending.add(command.id, nowMs, answer);
     this.#ports.at(nowMs + this.#ports.requestTimeoutMs, () => life.pending.expire(this.#ports.now()));
-    this.#input(() => life.replica.deliver({ type: 'command', command }));
+    this.#input(() => {
+      life.processor?.work(this.#ports.now(), 1, jsonBytes(command));
+      life.replica.deliver({ type: 'command', command });
+    });
   }
 
   /** Handles everything that arrived in this instant as one turn. */
   turn(): void {
     const life = this.#life;
-    if (life === null || this.#paused) return;
+    if (life === null || this.#paused || life.busy) return;
+    const works = life.replica.pending;
     const nowMs = this.#ports.now();
     if (nowMs !== this.#instantMs) {
       this.#instantMs = nowMs;
       this.#turns = 0;
     }
     this.#guarded(() => {
-      assert(++this.#turns <= MAX_TURNS_PER_INSTANT, `more than ${MAX_TURNS_PER_INSTANT} turns in one instant`);
+      assert(++this.#turns <= MAX_TURNS_PER_INSTANT, ENDLESS_TURNS);
       life.replica.turn();
       assert(life.replica.counters.oversized === 0, 'a message is larger than maxMessageBytes');
     });
-    if (life.replica.pending) this.#ports.wake(this);
+    if (this.#leaving?.isDone() === true) {
+      this.crash('keep');
+      return;
+    }
+    const doneMs = Math.max(nowMs + (works ? life.turnMs() : 0), life.processor?.freeAtMs ?? 0);
+    if (doneMs > nowMs) {
+      life.busy = true;
+      this.#ports.at(doneMs, () => {
+        life.busy = false;
+        if (life === this.#life && !this.#paused) this.#catchUp(life);
+      });
+    } else if (life.replica.pending) this.#ports.wake(this);
+  }
+
+  #turnTimes(life: number): () => number {
+    const { seed, turnMs } = this.#ports;
+    if (turnMs === 0) return () => 0;
+    const random = randomStream(seed, 'turn', this.id, life);
+    return () => turnMs * random();
+  }
+
+  /** Takes what arrived meanwhile, as one turn. */
+  #catchUp(life: Life): void {
+    for (const run of life.held.splice(0)) this.#input(run);
+    this.#ports.wake(this);
   }
 
   /** Reports totals and the clock error. Called every second and at the end. */
@@ -204,7 +281,7 @@ export class SimulatedNode {
 
   #input(run: () => void): void {
     if (this.#life === null) return;
-    if (this.#paused) {
+    if (this.#paused || this.#life.busy) {
       this.#life.held.push(run);
       return;
     }
@@ -228,18 +305,23 @@ export class SimulatedNode {
     const ports = this.#ports;
     const clock = this.#clock;
     const isOver = () => life <= this.#endedLife;
+    const send = (to: NodeId, frame: Uint8Array | Parcel) => {
+      if (!isOver()) this.#send(to, frame);
+    };
     return {
       now: () => clock.monotonic(ports.now()),
       wallClock: () => clock.wall(ports.now()),
       random: randomStream(ports.seed, 'node', this.id, life),
-      send: (to, frame) => {
-        if (!isOver()) this.#send(to, frame);
-      },
+      send,
+      hand: ports.protocol.immutableMessages === true ? send : undefined,
       append: (entries, durable) => {
         if (!isOver()) this.#disk.append(entries, durable);
       },
       replace: (entries, durable) => {
         if (!isOver()) this.#disk.replace(entries, durable);
+      },
+      compact: (entries, done) => {
+        if (!isOver()) this.#disk.compact(entries, done);
       },
       setTimer: (name, afterMs) => timers.setTimer(name, afterMs),
       setAlarm: (name, wallClockMs) => timers.setAlarm(name, wallClockMs),
@@ -254,7 +336,14 @@ export class SimulatedNode {
     };
   }
 
-  #send(to: NodeId, frame: Uint8Array): void {
+  #send(to: NodeId, frame: Uint8Array | Parcel): void {
+    const life = this.#life;
+    const leavesMs = life?.processor?.work(this.#ports.now(), 1 / partsIn(frame), frame.length);
+    if (leavesMs === undefined) this.#transmit(to, frame);
+    else this.#ports.at(leavesMs, () => life === this.#life && this.#transmit(to, frame));
+  }
+
+  #transmit(to: NodeId, frame: Uint8Array | Parcel): void {
     const transmitted = this.#ports.transmit(this.id, to, frame);
     const life = this.#life;
     if (life === null) return;
@@ -263,21 +352,22 @@ export class SimulatedNode {
   }
 
   #observe(life: number, event: NodeEvent): void {
-    if (event.type === 'sent' || event.type === 'received') {
+    const { type } = event;
+    if (type === 'sent' || type === 'received') {
       const traffic = this.#life?.traffic;
-      if (traffic !== undefined) {
-        traffic[event.type]++;
-        if (event.type === 'sent') traffic.bytes += event.bytes;
-      }
+      if (traffic !== undefined && type === 'sent') {
+        traffic.sent++;
+        traffic.bytes += event.bytes;
+      } else if (traffic !== undefined) traffic.received++;
       if (!isKept(this.#ports.detail, event.frame)) return;
-    } else if (event.type === 'arrived' && this.#ports.detail !== 'messages') return;
+    } else if (type === 'arrived' && this.#ports.detail !== 'messages') return;
     this.#emit(life, event);
-    if (event.type === 'placed' || event.type === 'committed') this.#ports.triggered(this.id, event.type);
-    else if (event.type === 'status') this.#life?.triggerPoints.status(event.status);
+    if (type === 'placed' || type === 'committed') this.#ports.triggered(this.id, type);
+    else if (type === 'status') this.#life?.triggerPoints.status(event.status);
   }
 
   #emit(life: number, event: NodeEvent): void {
-    this.#ports.emit({ atMs: this.#ports.now(), node: this.id, life, sequence: this.#sequence++, ...event });
+    this.#ports.emit(enveloped(this.#ports.now(), this.id, life, this.#sequence++, event));
   }
 
   #reportTraffic({ number, replica, traffic }: Life): void {
@@ -302,7 +392,8 @@ export class SimulatedNode {
   #answer(life: Life, id: CommandId, reply: Reply): void {
     const requests = life.pending.take(id);
     if (requests.length === 0) return;
-    this.#ports.at(this.#ports.now(), () => {
+    const nowMs = this.#ports.now();
+    this.#ports.at(life.processor?.work(nowMs, 1, jsonBytes(reply)) ?? nowMs, () => {
       for (const { answer } of requests) answer(reply);
     });
   }

@@ -2,8 +2,8 @@
 // host clock, and a separate random stream for each link, clock, and life of a node or disk. Seed and code determine
 // every byte of the event stream.
 //
-// All inputs of a node at one instant form one turn. Frames are real bytes, encoded and decoded by the same code as on
-// a host, so that a flipped bit meets the real checksum.
+// All inputs of a node at one instant form one turn. Frames are encoded and decoded by the same code as on a host, so
+// that a flipped bit meets the real checksum. Where a protocol allows it, that is saved for most of them (parcels.ts).
 
 import { openLink, scheduledJitter, withBitFlipped } from '../netem/link.ts';
 import type { Link, LinkMatrix, LinkState } from '../netem/link.ts';
@@ -15,13 +15,16 @@ import { openClock } from '../node/clock.ts';
 import type { ClockChange, ClockSpec } from '../node/clock.ts';
 import type { AnyProtocol, Command, Json, NodeId, Status } from '../node/contract.ts';
 import type { DiskChange, DiskKept } from '../node/disk-fault.ts';
+import { HAND_OVER_MS } from '../node/hand-over.ts';
 import { EventQueue } from '../node/kit/event-queue.ts';
 import { randomStream } from '../node/kit/random.ts';
 import type { Reply } from '../node/ports.ts';
 import type { Detail, ReplicaConfig } from '../node/replica-config.ts';
-import type { Bytes } from '../node/wire.ts';
+import type { Bytes, Parcel } from '../node/wire.ts';
 import type { WorldEvent } from './node-ports.ts';
 import { SimulatedNode } from './node.ts';
+import { bytesOf, isSampled, sealed } from './parcels.ts';
+import type { CpuCosts } from './processor.ts';
 import type { TriggerPoint } from './trigger-points.ts';
 
 export type WorldSpec = {
@@ -33,6 +36,12 @@ export type WorldSpec = {
   readonly epochMs: number;
   readonly links: LinkMatrix;
   readonly fsyncMs: number;
+  /**
+   * The most time that a node needs for a turn, drawn for each one. Whatever arrives meanwhile is handled together, in
+   * the next turn. Default: none.
+   */
+  readonly turnMs?: number;
+  readonly cpu?: CpuCosts | undefined;
   /** A node answers 'unknown' to a command that has waited for this long. */
   readonly requestTimeoutMs: number;
   readonly detail: Detail;
@@ -57,7 +66,7 @@ export class World {
   readonly #channels = new Map<NodeId, Map<NodeId, Channel>>();
   readonly #overlays: LinkOverlays;
   readonly #queue = new EventQueue();
-  readonly #awake = new Set<{ turn(): void }>();
+  #awake: { turn(): void }[] = [];
   #nowMs = 0;
 
   /** `triggered` is called at every trigger point. It may inject a fault in the same instant. */
@@ -68,7 +77,7 @@ export class World {
   ) {
     this.#spec = spec;
     this.#overlays = new LinkOverlays(spec.links);
-    const { protocol, seed, fsyncMs, requestTimeoutMs, detail, bytes } = spec;
+    const { protocol, seed, fsyncMs, turnMs = 0, requestTimeoutMs, detail, bytes } = spec;
     for (const config of spec.replicas) {
       const clock = spec.clocks[config.self];
       assert(clock !== undefined, `no clock for ${config.self}`);
@@ -78,6 +87,8 @@ export class World {
           protocol,
           seed,
           fsyncMs,
+          turnMs,
+          cpu: spec.cpu,
           requestTimeoutMs,
           detail,
           bytes,
@@ -86,7 +97,9 @@ export class World {
           now: () => this.#nowMs,
           at: (atMs, run) => this.at(atMs, run),
           transmit: (from, to, frame) => this.#transmit(from, to, frame),
-          wake: (node) => this.#awake.add(node),
+          wake: (node) => {
+            if (!this.#awake.includes(node)) this.#awake.push(node);
+          },
         }),
       );
     }
@@ -114,11 +127,16 @@ export class World {
   }
 
   /**
-   * Stops a node in order, so that everything handed to the disk is durable. Takes no time, whatever grace a real
-   * process would need.
+   * Stops a node in order, so that everything handed to the disk is durable. A leader that can hand over does so first,
+   * within half the grace. Otherwise it takes no time, whatever a real process would need.
    */
-  stop(node: NodeId): void {
-    this.#node(node).crash('keep');
+  stop(node: NodeId, graceMs: number, ended: () => void = () => undefined): void {
+    this.#node(node).stop(Math.min(HAND_OVER_MS, graceMs / 2), ended);
+  }
+
+  /** Asks a leader to make the other node the leader; null: whichever is ready first. */
+  transferLeadership(leader: NodeId, to: NodeId | null): void {
+    this.#node(leader).transferLeadership(to);
   }
 
   /** Keeps the node's inputs until it resumes. Beyond 4,096 frames they are lost. */
@@ -198,19 +216,22 @@ export class World {
     return this.#node(node).query(route, query);
   }
 
-  /** Runs all events up to and including this time. */
-  advance(toMs: number): void {
+  /** Runs all events up to and including this time. Returns how many they were. */
+  advance(toMs: number): number {
+    let events = 0;
     for (;;) {
       const { nextMs } = this.#queue;
-      if (nextMs > this.#nowMs && this.#awake.size > 0) {
+      if (nextMs > this.#nowMs && this.#awake.length > 0) {
         this.#turns();
         continue;
       }
       if (nextMs > toMs) break;
       this.#nowMs = nextMs;
       this.#queue.pop()?.();
+      events++;
     }
     this.#nowMs = Math.max(this.#nowMs, toMs);
+    return events;
   }
 
   /** Reports the last totals of every life. */
@@ -219,8 +240,8 @@ export class World {
   }
 
   #turns(): void {
-    const awake = [...this.#awake];
-    this.#awake.clear();
+    const awake = this.#awake;
+    this.#awake = [];
     for (const node of awake) node.turn();
   }
 
@@ -233,17 +254,18 @@ export class World {
 
   #node(id: NodeId): SimulatedNode {
     const node = this.#nodes.get(id);
-    assert(node !== undefined, `no node ${id} in this world`);
+    assert(node !== undefined, () => `no node ${id} in this world`);
     return node;
   }
 
-  #transmit(from: NodeId, to: NodeId, frame: Uint8Array): boolean {
+  #transmit(from: NodeId, to: NodeId, frame: Uint8Array | Parcel): boolean {
     const channel = this.#channels.get(from)?.get(to) ?? this.#openChannel(from, to);
     if (channel === null || channel.cut) return false;
     const deliveries = channel.state.transmit(frame.length, this.#nowMs);
     for (const { afterMs, corrupt } of deliveries) {
-      const arriving = corrupt ? withBitFlipped(frame, channel.random) : frame;
-      this.#queue.push(this.#nowMs + afterMs, () => channel.to.receive(arriving));
+      const arriving = corrupt ? withBitFlipped(bytesOf(frame, this.#spec.bytes), channel.random) : frame;
+      const opened = isSampled(arriving) ? sealed(arriving, this.#spec.bytes) : null;
+      this.#queue.push(this.#nowMs + afterMs, () => channel.to.receive(opened?.() ?? arriving));
     }
     return deliveries.length > 0;
   }

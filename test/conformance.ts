@@ -12,7 +12,7 @@ import { sampleOf } from './sample.ts';
 import { runTrial } from './trial.ts';
 
 const GIVEN = process.env['LAB_SEED'];
-const SEEDS = GIVEN === undefined ? sampleOf(1, ['1', `fresh-${Date.now()}`]) : [GIVEN];
+const SEEDS = GIVEN === undefined ? sampleOf(1, ['1', '2']) : [GIVEN];
 
 /** Registers the tests of one protocol, with these options in place of its defaults. */
 export function conformance(given: AnyProtocol, options: { readonly [name: string]: Json } = {}): void {

@@ -36,7 +36,7 @@ test.each(['raft', 'paxos'])(
 test('nodes that come back without their log are found', async () => {
   // Only processes that the runner starts read this.
   process.env['LAB_PLANT'] = JSON.stringify([
-    { file: '/node/host/disk.ts', from: 'entries: found.entries };', to: 'entries: [] };' },
+    { file: '/node/host/disk.ts', from: 'entries: found.entries,', to: 'entries: [],' },
   ]);
   process.env['NODE_OPTIONS'] = `--import=${join(import.meta.dirname, 'plant-preload.ts')}`;
   const { verdicts } = await crashCycles({ protocol: 'raft', nodes: 3, cycles: 1, seed: 'short', folder });

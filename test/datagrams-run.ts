@@ -48,6 +48,7 @@ const udp = await openUdp({
   self,
   sockets: Object.fromEntries(Object.entries(hosts).map(([id, host]) => [id, { host, port: PORT }])),
   frameBytes: 1_400,
+  requested: () => 'foreign',
   received(frame) {
     const nowNs = process.hrtime.bigint();
     const view = new DataView(frame.buffer, frame.byteOffset, frame.byteLength);

@@ -23,7 +23,9 @@ const shown = files.filter((file) => file.startsWith('experiments/faults/'));
 const supports = (file: string) =>
   new Set([
     ...simulator.supports,
-    ...(file.startsWith('experiments/docker/') ? (['limit', 'detach', 'attach'] as const) : []),
+    ...(/^experiments\/(docker\/|strict\/overload-processor)/.test(file)
+      ? (['limit', 'detach', 'attach'] as const)
+      : []),
   ]);
 
 function plansOf(file: string) {

@@ -31,9 +31,10 @@ function isBehind(conversation: string, recorded: string): boolean {
 function scenariosThat(
   protocol: AnyProtocol,
   show: (conversation: string, recorded: string) => boolean,
+  exclude: readonly string[] = [],
 ): readonly string[] {
   const folder = join(import.meta.dirname, '../node/protocols/scenarios', protocol.name);
-  return globSync('*.txt', { cwd: folder })
+  return globSync('*.txt', { cwd: folder, exclude })
     .sort()
     .filter((scenario) => {
       try {
@@ -46,7 +47,8 @@ function scenariosThat(
 }
 
 export function forkingScenarios(protocol: AnyProtocol): readonly string[] {
-  return scenariosThat(protocol, forks);
+  // Random plays are long, and show no single commits.
+  return scenariosThat(protocol, forks, ['play*']);
 }
 
 /** Scenarios that fork although their record does not, or that leave a node behind. */

@@ -31,7 +31,7 @@ export async function sentFrames(protocol: AnyProtocol, scene: Scene): Promise<r
     },
   };
   const simulator = createSimulator(recording, () => Promise.resolve(), {
-    protocols: [protocol],
+    protocols: [{ ...protocol, immutableMessages: false }],
     workloads: [register],
   });
   await simulator.run(planOf(protocol, scene), {

@@ -53,6 +53,7 @@ function fuzzed(protocol: (typeof PROTOCOLS)[number], scene: Scene, seed: number
     send: () => undefined,
     append: (_entries, durable) => writes.push(durable),
     replace: (_entries, durable) => writes.push(durable),
+    compact: (_entries, done) => writes.push(() => done(0)),
     setTimer: (name, afterMs) => timers.set(name, nowMs + afterMs),
     setAlarm: (name, wallMs) => timers.set(name, wallMs - plan.epochMs),
     clearTimer: (name) => timers.delete(name),

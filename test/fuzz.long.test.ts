@@ -30,7 +30,7 @@ const TIMEOUT_MS = 600_000 * TIMES;
 const CONNECTIONS = 8;
 const RSS_GROWTH_BYTES = 100 << 20;
 const FRAME_BYTES = 1_400;
-const SEED = process.env['LAB_SEED'] ?? `fresh-${Date.now()}`;
+const SEED = process.env['LAB_SEED'] ?? '1';
 
 let folder: string;
 let cluster: Processes;

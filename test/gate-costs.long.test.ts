@@ -22,33 +22,26 @@ beforeAll(async () => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const SERVER = '/node/protocols/raft/server.ts';
-const REPLICATION = '/node/protocols/raft/replication.ts';
+const LEADER = '/node/protocols/raft/leader.ts';
 const ROUND_TRIP: Replacement = {
-  file: REPLICATION,
-  from: 'else if (reply.matchIndex <= this.log.lastIndex) progress.accepted(reply);',
-  to: `else if (progress.asked >= reply.matchIndex) progress.accepted(reply);
-       else {
-         progress.asked = reply.matchIndex;
-         this.env.sendBeforeDurable(from, this.entriesAfter(reply.matchIndex, []));
-         return;
-       }`,
+  file: LEADER,
+  from: 'while (progress.canSend && progress.nextIndex <= log.lastIndex) {',
+  to: 'while (progress.inFlight.length === 0 && progress.canSend && progress.nextIndex <= log.lastIndex) {',
 };
 const MESSAGES: Replacement = {
-  file: REPLICATION,
-  from: 'this.env.sendBeforeDurable(receivers, this.entriesAfter(nextIndex - 1, entries));',
+  file: LEADER,
+  from: 'this.tell(receivers, this.entriesAfter(nextIndex - 1, entries));',
   to:
-    'for (let copies = nextIndex % 4 === 0 ? 2 : 1; copies > 0; copies--) this.env.sendBeforeDurable(receivers, ' +
-    'this.entriesAfter(nextIndex - 1, entries));',
+    'for (let copies = nextIndex % 4 === 0 ? 2 : 1; copies > 0; copies--) ' +
+    'this.tell(receivers, this.entriesAfter(nextIndex - 1, entries));',
 };
 
 describe('a planted cost is found, and named', () => {
-  test('a round trip more in each commit', async () => {
+  test('entries that wait until the last ones are acknowledged', async () => {
     const { code, called, all } = await findings(ROUND_TRIP);
     expect(code).toBe(2);
-    expect(called('regressed')).toEqual(
-      expect.arrayContaining(['commit.p50', 'commit.mean', 'apply.p50', 'messagesPerCommit']),
-    );
-    expect(all.find(({ figure }) => figure === 'commit.p50')?.share).toBeGreaterThan(0.2);
+    expect(called('regressed')).toEqual(['commit.p50', 'commit.mean', 'apply.p50']);
+    expect(all.find(({ figure }) => figure === 'commit.p50')?.share).toBeGreaterThan(0.1);
   });
 
   test('a flush more in each commit: that figure alone', async () => {

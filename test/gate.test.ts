@@ -61,7 +61,7 @@ test(
 
 test('a violated claim ends with 1, and nothing is compared or written', async () => {
   const unsafe: Replacement = {
-    file: '/node/protocols/raft/state.ts',
+    file: '/node/protocols/raft/log.ts',
     from: 'this.env.commit(command, {',
     to: "this.env.commit(this.env.self === 'n2' ? null : command, {",
   };

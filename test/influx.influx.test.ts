@@ -169,7 +169,7 @@ describe.each(['1.x', '2.7'] as const satisfies readonly InfluxVersion[])('Influ
 
     test('a run on real processes is there while it goes, and exactly when it has ended; it says where', async () => {
       const out = join(place, version, 'out');
-      const short = ['run.warmup=1s', 'run.measure=7s', 'load.timeout=2s', `run.settle=${SETTLE_MS}ms`].flatMap(
+      const short = ['run.warmup=1s', 'run.measure=14s', 'load.timeout=2s', `run.settle=${SETTLE_MS}ms`].flatMap(
         (value) => ['--set', value],
       );
       const running = lab(

@@ -142,9 +142,9 @@ describe('a follower that acknowledges before its entry is durable', () => {
     'run: { warmup: 2s, measure: 7s, settle: 4s }\nfaults:\n  - { at: 2s, crash: all, for: 500ms }\n';
   const PLANT = [
     {
-      file: '/node/protocols/raft/server.ts',
-      from: 'this.env.send(this.leader, this.accepted(',
-      to: 'this.env.sendBeforeDurable(this.leader, this.accepted(',
+      file: '/node/protocols/raft/follower.ts',
+      from: 'this.env.send(this.leader, accepted(',
+      to: 'this.env.sendBeforeDurable(this.leader, accepted(',
     },
   ];
 

@@ -18,7 +18,7 @@ const all = new Map(Object.keys(PLANTS).map((protocol) => [protocol, mutants(pro
 const raft = all.get('raft') ?? [];
 const find = (code: string, to: string) => raft.find((mutant) => mutant.code.includes(code) && mutant.to === to);
 
-test.each([...all])('the mutants of %s stand where they say, and differ', (_, made) => {
+test.each([...all])('the mutants of %s stand where they say, and differ', (protocol, made) => {
   const misplaced = made.filter(
     ({ file, at, from }) => readFileSync(join(ROOT, file), 'utf8').slice(at, at + from.length) !== from,
   );
@@ -26,23 +26,46 @@ test.each([...all])('the mutants of %s stand where they say, and differ', (_, ma
   expect(made.filter(({ from, to }) => from === to)).toEqual([]);
   expect(new Set(made.map(({ file, at, from, to }) => JSON.stringify([file, at, from, to]))).size).toBe(made.length);
   expect(made.map(({ kind }) => kind)).toEqual(
-    expect.arrayContaining(['comparison flipped', 'guard dropped', 'persist deleted', 'quorum off by one']),
+    expect.arrayContaining([
+      'comparison flipped',
+      'guard dropped',
+      // A CCF node keeps nothing on disk.
+      ...(protocol === 'ccf' ? [] : ['persist deleted']),
+      'quorum off by one',
+      'statement deleted',
+      'statements swapped',
+    ]),
   );
 });
 
 test('there is one for each persist, comparison, guard and quorum', () => {
   expect(find('this.env.persist({ term, votedFor });', ';')?.kind).toBe('persist deleted');
   expect(
-    find(
-      'if (this.log.termAt(index) === this.currentTerm) this.commitUpTo(index);',
-      'this.log.termAt(index) !== this.currentTerm',
-    )?.kind,
+    find('if (log.termAt(index) !== this.term || index <= log.commitIndex) return;', 'log.termAt(index) === this.term')
+      ?.kind,
   ).toBe('comparison flipped');
-  expect(find('if (reply.term > this.currentTerm)', 'reply.term >= this.currentTerm')?.kind).toBe('comparison flipped');
+  expect(find('if (message.term > this.votes.currentTerm)', 'message.term >= this.votes.currentTerm')?.kind).toBe(
+    'comparison flipped',
+  );
   expect(find('if (this.uncommitted.has(command.id)) continue;', ';')?.kind).toBe('guard dropped');
   expect(
     find('members.filter(has).length >= majorityOf(members.length)', '(majorityOf(members.length) - 1)')?.kind,
   ).toBe('quorum off by one');
+});
+
+test('plain statements are deleted, and swapped with their neighbours where the order can matter', () => {
+  const paxos = all.get('paxos') ?? [];
+  const of = (kind: Mutant['kind'], code: string) =>
+    paxos.filter((mutant) => mutant.kind === kind && mutant.from.startsWith(code)).map(({ to }) => to);
+  expect(of('statement deleted', 'this.acceptor.flush(')).toEqual([';']);
+  expect(of('statement deleted', 'this.env.place(')).toEqual([]);
+  // What a restarted node has accepted must not replace what it then takes for decided.
+  const [swapped = ''] = of(
+    'statements swapped',
+    'for (let slot = this.learner.decidedTo + 1; slot <= entry.decidedTo;',
+  );
+  expect(swapped).toMatch(/^for \(const value of entry\.values\)[^]*for \(let slot =/);
+  expect(of('statements swapped', 'this.leader = this.env.self;')).toEqual([]);
 });
 
 test('every explained survivor is a mutant of the present sources', () => {

@@ -25,6 +25,8 @@ export type PlantCase = {
   readonly options?: { readonly [name: string]: Json };
   /** This many seeds were hunted before without a finding. */
   readonly huntedSeeds?: number;
+  /** The only scenario to replay, without its ending. */
+  readonly scenario?: string | undefined;
   /** Files of unit tests, by their paths from the root. */
   readonly tests?: readonly string[];
 };

@@ -58,7 +58,7 @@ async function loadProtocol(number: number): Promise<AnyProtocol> {
   return protocol;
 }
 
-function scenarios(protocol: AnyProtocol): PlantAnswer {
+function scenarios(protocol: AnyProtocol, only = '**/*'): PlantAnswer {
   const folder = join(import.meta.dirname, '../node/protocols/scenarios', protocol.name);
   const differs = (scenario: string) => {
     const recorded = readFileSync(join(folder, scenario), 'utf8');
@@ -68,7 +68,7 @@ function scenarios(protocol: AnyProtocol): PlantAnswer {
       return true;
     }
   };
-  const all = globSync('**/*.txt', { cwd: folder }).sort();
+  const all = globSync(`${only}.txt`, { cwd: folder }).sort();
   const first = all.find(differs);
   return {
     by: 'scenarios',
@@ -125,7 +125,7 @@ async function tests(number: number): Promise<PlantAnswer> {
 function answerOf(protocol: AnyProtocol, number: number, trial: PlantTrial): PlantAnswer | Promise<PlantAnswer> {
   switch (trial.by) {
     case 'scenarios':
-      return scenarios(protocol);
+      return scenarios(protocol, job.cases[number]?.scenario);
     case 'hunt':
       return hunt(protocol, trial, job.cases[number]);
     case 'conformance':

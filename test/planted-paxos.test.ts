@@ -31,13 +31,13 @@ function forksOf(
   return JSON.parse(output) as { scenarios: string[]; seeds: string[] };
 }
 
-/** The conversation of the one error that only costs elections. */
-const DEPOSED = 'missed-leader';
+/** In these conversations an error forks nothing: one costs elections, and a random play ends differently. */
+const WITHOUT_FORK: readonly unknown[] = ['missed-leader', 'play'];
 
 test.each(
   sampleOf(
     6,
-    PAXOS_PLANTS.filter(({ scenario }) => scenario !== DEPOSED),
+    PAXOS_PLANTS.filter(({ scenario }) => !WITHOUT_FORK.includes(scenario)),
   ),
 )('$error: it forks, and that is seen', (plant) => {
   const forks = forksOf(plant, plant.scenario === undefined ? SEEDS : 0);
@@ -45,9 +45,17 @@ test.each(
   else expect(forks.scenarios).toContain(`${plant.scenario}.txt`);
 });
 
-test('an acceptor that lets others depose the leader it hears forks nothing, and is noticed', async () => {
-  const plants = PAXOS_PLANTS.filter(({ scenario }) => scenario === DEPOSED);
-  expect(await replayPlanted('paxos', [plants])).toEqual([[{ by: 'scenarios', differing: [`${DEPOSED}.txt`] }]]);
+test('the others are noticed, though nothing forks', async () => {
+  const plants = PAXOS_PLANTS.filter(({ scenario }) => WITHOUT_FORK.includes(scenario));
+  const answers = await replayPlanted(
+    'paxos',
+    plants.map((plant) => [plant]),
+  );
+  expect(answers).toEqual(
+    plants.map(({ scenario }) => [
+      { by: 'scenarios', differing: expect.arrayContaining([`${scenario}.txt`]) as unknown },
+    ]),
+  );
 });
 
 test('quorums that do not meet fork (q1 + q2 = N)', () => {

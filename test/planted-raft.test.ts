@@ -24,7 +24,7 @@ test('a text or a file that is not there is no error that was noticed', async ()
 });
 
 test('a process that ends is the end of one case, not of those after it', async () => {
-  const from = 'this.votedFor = entry.votedFor;';
+  const from = 'votes.votedFor = entry.votedFor;';
   const cases = [
     [{ file: FILE, from, to: 'for (;;);' }],
     [{ file: FILE, from, to: 'process.exit(7);' }],

@@ -7,12 +7,12 @@ import type { Plant } from './plants/plant.ts';
 
 export function replayPlanted(
   protocol: string,
-  cases: readonly (readonly Replacement[])[],
+  cases: readonly (readonly (Replacement & { readonly scenario?: string })[])[],
   mostCpuSeconds = 60,
 ): Promise<readonly (readonly PlantAnswer[])[]> {
   return runPlantJob({
     protocol,
-    cases: cases.map((replacements) => ({ replacements })),
+    cases: cases.map((replacements) => ({ replacements, scenario: replacements[0]?.scenario })),
     trials: [{ by: 'scenarios' }],
     untilNoticed: false,
     mostCpuSeconds,
@@ -33,9 +33,7 @@ export function testPlanted(protocol: string, plants: readonly Plant[]): void {
   test.each(plants.map((plant, index) => ({ ...plant, index })))(
     '$error: noticed by $scenario',
     ({ scenario, index }) => {
-      expect(answers[index + 1]).toEqual([
-        { by: 'scenarios', differing: expect.arrayContaining([`${scenario}.txt`]) as string[] },
-      ]);
+      expect(answers[index + 1]).toEqual([{ by: 'scenarios', differing: [`${scenario}.txt`] }]);
     },
   );
 }

@@ -51,7 +51,7 @@ test('a process that somebody ends says nothing about its errors', async () => {
 });
 
 test('an error that nothing finds, or not as it is said, is complained about', async () => {
-  const text = 'this.votedFor = entry.votedFor;';
+  const text = 'votes.votedFor = entry.votedFor;';
   const nothing: Plant = { error: 'none', file: '/node/protocols/raft/server.ts', from: text, to: text };
   const [found] = (await survey('raft', [nothing], { seeds: 2, cpuSeconds: 30 })) as [Survey];
   expect(isFound(found)).toBe(false);
@@ -66,7 +66,7 @@ test('an error that nothing finds, or not as it is said, is complained about', a
 });
 
 test('seeds that are asked for are all hunted; a hunt that its time ends says so', async () => {
-  const text = 'this.votedFor = entry.votedFor;';
+  const text = 'votes.votedFor = entry.votedFor;';
   const nothing: Plant = { error: 'none', file: '/node/protocols/raft/server.ts', from: text, to: text };
   const [asked, timed] = [
     { seeds: 3, cpuSeconds: null },

@@ -35,7 +35,7 @@ function commandsWithJson(command: Command, above: readonly string[] = []): read
 
 test('every command with --json has a schema, and a place in docs/json.md', () => {
   const program = createProgram({ stop: { requested: false }, exit: () => undefined });
-  const commands = [...commandsWithJson(program), 'protocol yasp check'];
+  const commands = [...commandsWithJson(program), 'protocol ccf scenario', 'protocol yasp check'];
   const { definitions } = JSON.parse(readFileSync(join(ROOT, SCHEMA_FILE), 'utf8')) as {
     readonly definitions: Definitions;
   };

@@ -48,6 +48,8 @@ export function conversations(protocol: string): string {
   return hashOf([
     ...withoutTests(matching(`(node/(?!protocols/|host/)|node/protocols/(scenarios/)?${protocol}[./])`)),
     'test/scenario.ts',
+    'test/scenario-env.ts',
+    'test/scenario-play.ts',
   ]);
 }
 

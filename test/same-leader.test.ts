@@ -29,7 +29,7 @@ const p50 = ({ metrics }: Summary, of: 'commit' | 'optimum') => metrics[`${of}.p
 async function compared(
   plans: readonly Plan[],
 ): Promise<{ readonly runs: [Summary, Summary]; readonly apart: number }> {
-  const runs = (await Promise.all(plans.map(run))) as [Summary, Summary];
+  const runs = (await Promise.all(plans.map((plan) => run(plan)))) as [Summary, Summary];
   return { runs, apart: Math.abs(p50(runs[0], 'commit') / p50(runs[1], 'commit') - 1) };
 }
 

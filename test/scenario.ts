@@ -7,49 +7,39 @@
 //   start n1 n2                 a new life; the lines below are first put on n1's disk, "3 x {…}" three times
 //   timer n1 election           fires at the time for which it was set; several names fire in turn
 //   wait 100                    time passes, and no timer fires
-//   reconfigure n1 lab1:1 +n4 -n1                                 a change of membership
+//   reconfigure n1 lab1:1 +n4 -n1 ~n5                             a change of membership; n5 becomes a learner
 //   command n1 c1:1 c2:1..9     c2:1..9 stands for c2:1 to c2:9
 //   message n2->n1 {…}          a forged message, or one from long ago
 //   deliver n1->n2 2            the oldest 2 messages on the way (default 1)
+//   together n3 n1 n2 election c1:1   one turn for all that waits, as on a host that was busy: the oldest message from
+//                               n1 and from n2, a timer, and last the commands
 //   settle n1 n2                delivers everything among these nodes until nothing moves
 //   drop n1->n2 · drop n3 · drop   loses all messages on that way, from or to n3, or everywhere
 //   repeat n1->n2               delivers the oldest message and keeps it on the way
 //   status                      the state of every node
+//   play seed 500               that many random steps, and the totals of what they cause (scenario-play.ts)
 //   clock n1 +300               from now on n1's wall clock is 300 ms ahead; alarms fire when it reads their time
 //   quietly settle              any command, without its outcome
 //   disk n1 slow                flushes end only by "flush n1"
 //   crash n1 keep=1             that many entries that were not yet durable survive
 //   wipe n1                     crashes, and loses its whole disk
+//   compact n1                  the log has grown long: the machine shortens it
+//   transfer n1 n2              n1 is to hand leadership to n2, or without a name to anybody
+//   read n2 c1:3                a get, which the protocol may answer outside the log
 
 import { assert } from '../node/assert.ts';
-import type { AnyProtocol, Env, Json, Machine, NodeId, Position } from '../node/contract.ts';
-import { mergeOptions } from '../node/options.ts';
-import { utf8Bytes } from '../node/wire.ts';
+import type { AnyProtocol, Json, Machine, NodeId, Status } from '../node/contract.ts';
+import { mergeOptions, survivesLostDisk } from '../node/options.ts';
 import { inWords, messageInWords, nameOf } from '../orchestrator/verification/explore/message-wording.ts';
+import { envOf, type Life, type Node } from './scenario-env.ts';
+import { play } from './scenario-play.ts';
 
 type Letter = { readonly from: NodeId; readonly to: NodeId; readonly message: Json };
-type Held = { readonly after: number; readonly to: readonly NodeId[]; readonly message: Json };
-type Life = {
-  readonly machine: Machine<Json, Json>;
-  readonly timers: Map<string, number>;
-  readonly alarms: Set<string>;
-  held: Held[];
-  inbox: Json[];
-  status: string;
-  /** The state machine: the ids that it applied, and where it is. */
-  applied: readonly Json[];
-  at: Position;
-};
-type Node = {
-  readonly id: NodeId;
-  readonly joining: boolean;
-  clockMs: number;
-  life: Life | null;
-  disk: Json[];
-  durable: number;
-  slow: boolean;
-  wiped: boolean;
-};
+type Input = { readonly what: string; readonly run: () => void };
+
+function inForce({ members, learners = [] }: Status['configurations'][number]): string {
+  return members.join(' ') + (learners.length === 0 ? '' : ` and to learn ${learners.join(' ')}`);
+}
 
 function idsOf(word: string): readonly string[] {
   const [, client, first, last] = /^(.+:)(\d+)\.\.(\d+)$/.exec(word) ?? [];
@@ -87,6 +77,11 @@ class Scenario {
     this.protocol = protocol;
   }
 
+  get losesDisks(): boolean {
+    const changes = [...this.nodes.values()].some(({ joining }) => joining);
+    return this.nodes.size > 2 && !changes && survivesLostDisk(this.protocol, this.settings.options);
+  }
+
   /**
    * What happens by one command. A machine that fails an assertion is part of the outcome; a mistake in the file
    * throws.
@@ -105,7 +100,7 @@ class Scenario {
         this.start(words, more);
         break;
       case 'timer':
-        for (const name of words.slice(1)) this.fire(this.node(words[0]), name);
+        for (const name of words.slice(1)) this.take(this.node(words[0]), [this.firing(this.node(words[0]), name)]);
         break;
       case 'clock':
         this.node(words[0]).clockMs = Number(words[1]);
@@ -114,11 +109,28 @@ class Scenario {
         this.nowMs += Number(words[0]);
         break;
       case 'command':
-        this.command(this.node(words[0]), words.slice(1));
+        this.take(this.node(words[0]), [], words.slice(1));
+        break;
+      case 'together':
+        this.together(this.node(words[0]), words.slice(1));
         break;
       case 'message':
         this.letters.unshift({ ...this.way(words[0]), message: JSON.parse(words.slice(1).join(' ')) as Json });
         this.deliver(words[0]);
+        break;
+      case 'read': {
+        const node = this.node(words[0]);
+        const batch = words.slice(1).map((id) => ({ id, op: { type: 'get', key: 'x' } }) as const);
+        this.turn(node, `reads ${words.slice(1).join(' ')}`, () => this.life(node).machine.commands(batch));
+        break;
+      }
+      case 'compact':
+        this.turn(this.node(words[0]), 'shortens its log', () => this.life(this.node(words[0])).machine.compact?.());
+        break;
+      case 'transfer':
+        this.turn(this.node(words[0]), `hands over to ${words[1] ?? 'anybody'}`, () =>
+          this.life(this.node(words[0])).machine.transferLeadership?.(words[1] ?? null),
+        );
         break;
       case 'reconfigure':
         this.reconfigure(this.node(words[0]), words[1] ?? '', words.slice(2));
@@ -148,6 +160,8 @@ class Scenario {
         this.crash(this.node(words[0]), 0);
         Object.assign(this.node(words[0]), { disk: [], wiped: true });
         break;
+      case 'play':
+        return play(this, words[0] ?? '', Number(words[1]));
       case 'status':
         for (const node of this.nodes.values()) this.lines.push(`${node.id} ${this.statusOf(node)}`);
         break;
@@ -212,10 +226,12 @@ class Scenario {
       node.durable = node.disk.length;
       const survived = structuredClone(node.disk);
       const life: Life = {
-        machine: this.protocol.create(this.env(node)) as Machine<Json, Json>,
+        machine: this.protocol.create(envOf(this, node)) as Machine<Json, Json>,
         timers: new Map(),
         alarms: new Set(),
+        firing: new Set(),
         held: [],
+        compacting: null,
         inbox: [],
         status: '',
         applied: [],
@@ -226,35 +242,59 @@ class Scenario {
     }
   }
 
-  fire(node: Node, name: string): void {
-    const life = this.life(node);
-    const dueMs = life.timers.get(name);
-    assert(dueMs !== undefined, `${node.id} has set no timer ${name}`);
-    life.timers.delete(name);
-    this.nowMs = Math.max(this.nowMs, life.alarms.delete(name) ? dueMs - node.clockMs : dueMs);
-    this.turn(node, `timer ${name} at ${Math.round(this.nowMs)} ms`, () => life.machine.timer(name));
+  /** Words: a node for its next message, a timer that is set, or a command. */
+  together(node: Node, words: readonly string[]): void {
+    const ids = words.filter((word) => word.includes(':') && !this.life(node).timers.has(word));
+    const others = words.filter((word) => !ids.includes(word));
+    const inputs = others.map((word) => (this.nodes.has(word) ? this.arrival(node, word) : this.firing(node, word)));
+    this.take(node, inputs, ids);
   }
 
-  command(node: Node, words: readonly string[]): void {
-    const batch = words.flatMap(idsOf).map((id) => ({ id, op: { type: 'put', key: 'x', value: id } }) as const);
-    this.turn(node, `gets ${words.join(' ')}`, () => this.life(node).machine.commands(batch));
+  /** One turn with all of these inputs. */
+  take(node: Node, inputs: readonly Input[], ids: readonly string[] = []): void {
+    const batch = ids.flatMap(idsOf).map((id) => ({ id, op: { type: 'put', key: 'x', value: id } }) as const);
+    const what = [...inputs.map((input) => input.what), ...(ids.length === 0 ? [] : [`gets ${ids.join(' ')}`])];
+    this.turn(node, what.join(', '), () => {
+      for (const { run } of inputs) run();
+      if (batch.length > 0) this.life(node).machine.commands(batch);
+    });
+  }
+
+  firing(node: Node, name: string): Input {
+    const { machine, timers, alarms, firing } = this.life(node);
+    const dueMs = timers.get(name);
+    assert(dueMs !== undefined, `${node.id} has set no timer ${name}`);
+    timers.delete(name);
+    firing.add(name);
+    this.nowMs = Math.max(this.nowMs, alarms.delete(name) ? dueMs - node.clockMs : dueMs);
+    const run = () => {
+      if (firing.delete(name)) machine.timer(name);
+    };
+    return { what: `timer ${name} at ${Math.round(this.nowMs)} ms`, run };
+  }
+
+  arrival(node: Node, from: NodeId): Input {
+    const { machine } = this.life(node);
+    const letter = this.oldest(`${from}->${node.id}`);
+    this.letters.splice(this.letters.indexOf(letter), 1);
+    const message = structuredClone(letter.message);
+    return { what: `<- ${from} ${nameOf(message)}`, run: () => machine.message(from, message) };
   }
 
   reconfigure(node: Node, id: string, changes: readonly string[]): void {
     const named = (sign: string) =>
       changes.filter((word) => word.startsWith(sign)).map((word) => this.node(word.slice(1)).id);
-    const command = { id, op: { type: 'reconfigure', add: named('+'), remove: named('-') } } as const;
+    const learn = named('~');
+    const changed = { add: named('+'), remove: named('-'), ...(learn.length === 0 ? {} : { learn }) };
+    const command = { id, op: { type: 'reconfigure', ...changed } } as const;
     this.turn(node, `gets ${id} ${changes.join(' ')}`, () => this.life(node).machine.commands([command]));
   }
 
   deliver(word: string | undefined): void {
     const letter = this.oldest(word);
-    this.letters.splice(this.letters.indexOf(letter), 1);
-    const node = this.node(letter.to);
-    if (node.life === null) return;
-    const { machine } = node.life;
-    const message = structuredClone(letter.message);
-    this.turn(node, `<- ${letter.from} ${nameOf(message)}`, () => machine.message(letter.from, message));
+    if (this.node(letter.to).life !== null)
+      this.take(this.node(letter.to), [this.arrival(this.node(letter.to), letter.from)]);
+    else this.letters.splice(this.letters.indexOf(letter), 1);
   }
 
   settle(ids: readonly string[]): void {
@@ -303,10 +343,7 @@ class Scenario {
     if (node.life === null) return 'down';
     const { role, epoch, leader, lastSlot, commitSlot, configurations } = node.life.machine.status();
     const asStarted = configurations.length === 1 && configurations[0]?.slot === 0;
-    const members = asStarted
-      ? ''
-      : ', members ' +
-        (configurations.map((configuration) => configuration.members.join(' ')).join(' and ') || 'unknown');
+    const members = asStarted ? '' : ', members ' + (configurations.map(inForce).join(' and ') || 'unknown');
     return `${role} in ${epoch}, leader ${leader ?? 'unknown'}${members}, log ${lastSlot}, committed ${commitSlot}`;
   }
 
@@ -315,6 +352,12 @@ class Scenario {
     node.durable = node.disk.length;
     const ready = life.held.filter(({ after }) => after <= node.durable);
     life.held = life.held.filter(({ after }) => after > node.durable);
+    if (life.compacting !== null) {
+      const { entries, covered } = life.compacting;
+      node.disk = [...structuredClone(entries), ...node.disk.slice(covered)];
+      node.durable = node.disk.length;
+      life.compacting = null;
+    }
     for (const { to, message } of ready) this.leave(node, to, message);
     this.receiveOwn(node);
   }
@@ -332,68 +375,5 @@ class Scenario {
     if (others.length > 0) this.lines.push(`  sends ${others.join(' ')}: ${messageInWords(message)}`);
     for (const id of others) this.letters.push({ from: node.id, to: id, message: structuredClone(message) });
     if (others.length < to.length) this.life(node).inbox.push(message);
-  }
-
-  env(node: Node): Env<Json, Json, Json> {
-    const say = (line: string) => this.lines.push(`  ${line}`);
-    const at = ({ epoch, slot }: Position) => `${epoch}.${slot}`;
-    const list = (to: NodeId | readonly NodeId[]) => (typeof to === 'string' ? [to] : to);
-    const send = (to: readonly NodeId[], message: Json) => {
-      if (node.durable === node.disk.length) this.leave(node, to, message);
-      else this.life(node).held.push({ after: node.disk.length, to, message });
-    };
-    const unused = (): never => assert(false, 'this verb has no user in a scenario yet') as never;
-    return {
-      self: node.id,
-      members: [...this.nodes.values()].flatMap(({ id, joining }) => (joining ? [] : id)),
-      joining: node.joining,
-      diskLost: node.wiped && node.disk.length === 0,
-      ...this.settings,
-      address: (id) => id,
-      now: () => this.nowMs,
-      wallClock: () => this.nowMs + node.clockMs,
-      random: () => 0.5,
-      persist: (...entries) => {
-        for (const entry of entries) say(`persists ${inWords(entry)}`);
-        node.disk.push(...structuredClone(entries));
-      },
-      send: (to, message) => send(list(to), message),
-      sendBeforeDurable: (to, message) => this.leave(node, list(to), message),
-      place: () => undefined,
-      commit: (command, position) => {
-        say(`commits ${at(position)} ${command?.id ?? 'nothing'}`);
-        const life = this.life(node);
-        life.applied = command === null ? life.applied : [...life.applied, command.id];
-        life.at = position;
-      },
-      checkpoint: (entries) => {
-        assert(!node.slow, 'a checkpoint on a slow disk has no user in a scenario yet');
-        for (const entry of entries) say(`rewrites its disk: ${inWords(entry)}`);
-        node.disk = structuredClone([...entries]);
-        node.durable = 0;
-        const life = this.life(node);
-        life.held = life.held.map((held) => ({ ...held, after: node.disk.length }));
-      },
-      snapshot: () => ({ state: this.life(node).applied, at: this.life(node).at }),
-      restore: (state, position) => {
-        say(`restores ${at(position)} ${inWords(state)}`);
-        Object.assign(this.life(node), { applied: state, at: position });
-      },
-      reject: (id, reason, leader) =>
-        say(`rejects ${id}: ${reason}${leader === undefined ? '' : `, leader ${leader}`}`),
-      sizeOf: (message) => utf8Bytes(JSON.stringify(message)),
-      setTimer: (name, afterMs) => {
-        say(`sets ${name} in ${Math.round(afterMs)} ms`);
-        this.life(node).timers.set(name, this.nowMs + afterMs);
-        this.life(node).alarms.delete(name);
-      },
-      setAlarm: (name, wallClockMs) => {
-        this.life(node).timers.set(name, wallClockMs);
-        this.life(node).alarms.add(name);
-      },
-      clearTimer: (name) => this.life(node).timers.delete(name),
-      trace: () => undefined,
-      serve: unused,
-    };
   }
 }

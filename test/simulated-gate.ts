@@ -1,11 +1,12 @@
 // Runs `lab gate --sim` in a folder with one small experiment, if wanted with a text of the sources replaced.
 
-import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { runLab } from './lab-in-process.ts';
 import type { Replacement } from './planting.ts';
+import { ROOT } from './tree.ts';
 
 export const SEEDS = 6;
 export const EXPERIMENT = `
@@ -27,10 +28,10 @@ type Finding = {
 
 /** Adds a flush to each commit. */
 export const FSYNC: Replacement = {
-  file: '/node/protocols/raft/state.ts',
+  file: '/node/protocols/raft/log.ts',
   from: '    while (this.commitIndex < index) {',
   to:
-    '    if (this.commitIndex < index) this.env.persist({ term: this.currentTerm, votedFor: this.votedFor });\n    ' +
+    '    if (this.commitIndex < index) this.env.persist({ truncateFrom: this.lastIndex + 1 });\n    ' +
     'while (this.commitIndex < index) {',
 };
 
@@ -42,8 +43,11 @@ export function openGate() {
   const place = (name: string) => join(folder, name);
 
   /** The plant reaches only the processes that simulate, not this one. */
-  const lab = (argv: readonly string[], plant: Replacement | null = null) =>
-    runLab(folder, argv, plant === null ? {} : { LAB_PLANT: JSON.stringify([plant]), NODE_OPTIONS: PRELOAD });
+  const lab = (argv: readonly string[], plant: Replacement | null = null) => {
+    // A process that never loads the file would run without the plant.
+    if (plant !== null) expect(readFileSync(join(ROOT, plant.file), 'utf8')).toContain(plant.from);
+    return runLab(folder, argv, plant === null ? {} : { LAB_PLANT: JSON.stringify([plant]), NODE_OPTIONS: PRELOAD });
+  };
 
   const gate = (argv: readonly string[], plant: Replacement | null = null) =>
     lab(['gate', '--sim', '--experiments', 'experiments', '--baselines', 'baselines', ...argv], plant);

@@ -22,6 +22,8 @@ function forks(schedule: Schedule, runs: number): { readonly forks: readonly str
 describe.each([3, 5])('%i nodes', (nodes) => {
   test.each([
     { variant: 'report' },
+    // Short rounds, whose promises are made durable ahead.
+    { variant: 'report', roundMs: 60 },
     { variant: 'report', fastPath: true },
     { variant: 'report', phaseTwo: 'event' },
     { variant: 'ack' },

@@ -16,13 +16,13 @@ type Summary = {
   readonly leader?: { readonly node: string };
 };
 
-async function summaryOf(name: string, entry: object | string): Promise<Summary> {
+async function summaryOf(name: string, entry: object | string, load: object = {}): Promise<Summary> {
   const file = join(folder, `${name}.yaml`);
   const experiment = {
     name,
     protocols: [entry],
     nodes: 3,
-    load: { workload: 'read-increment', keys: 4, rate: '20/s', timeout: '5s' },
+    load: { workload: 'read-increment', keys: 4, rate: '20/s', timeout: '5s', ...load },
     run: { warmup: '2s', measure: '10s', settle: '6s' },
     faults: [{ at: '3s', crash: 'leader', for: '1s' }],
   };
@@ -45,6 +45,14 @@ function expectSafe({ verdicts, metrics }: Summary): void {
 test.each<TestedSystem>(['etcd', 'zookeeper', 'nats'])('%s serves, crashes and keeps what it said', async (system) => {
   if (skipsSystem(system, 'a crash of the leader')) return;
   expectSafe(await summaryOf(system, entryOf(system)));
+});
+
+test('etcd does so in the closed loop too, which speaks gRPC', async () => {
+  if (skipsSystem('etcd', 'the closed loop')) return;
+  const load = { workload: 'register', keys: 200, reads: '40%', cas: '30%', rate: 'max', connections: 2 };
+  const summary = await summaryOf('closed', entryOf('etcd'), load);
+  expectSafe(summary);
+  expect(summary.metrics['errors']?.value).toBeLessThan((summary.metrics['samples']?.value ?? 0) / 2);
 });
 
 test('the server that lab new system writes does so too', async () => {

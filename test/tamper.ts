@@ -3,15 +3,15 @@
 
 import type { AnyProtocol, Env, Json, Machine, NodeId } from '../node/contract.ts';
 
-type AnyEnv = Env<Json, Json, Json>;
-type AnyMachine = Machine<Json, Json>;
+export type AnyEnv = Env<Json, Json, Json>;
+export type AnyMachine = Machine<Json, Json>;
 
 function around(protocol: AnyProtocol, create: (env: AnyEnv) => AnyMachine): AnyProtocol {
   return { ...protocol, create };
 }
 
 /** Returns the same machine with some of its handlers replaced. */
-function wrapped(machine: AnyMachine, handlers: Partial<AnyMachine>): AnyMachine {
+export function wrapped(machine: AnyMachine, handlers: Partial<AnyMachine>): AnyMachine {
   return {
     start: (entries) => machine.start(entries),
     message: (from, message) => machine.message(from, message),

@@ -77,6 +77,8 @@ test('a protocol is named only in its own files, its own commands, the registry,
     file.startsWith('node/protocols/') ||
     file === 'node/registry.ts' ||
     file.startsWith('orchestrator/cli/protocol/') ||
+    // It names the folders in which earlier releases have left logs.
+    file === 'orchestrator/runners/services/cluster-file.ts' ||
     /\.test\.ts$|^test\/|^bench\//.test(file);
   expect(PROTOCOLS.length).toBeGreaterThanOrEqual(3);
   expect(sources.filter((file) => !allowed(file) && names.test(withoutComments(textOf(file))))).toEqual([]);

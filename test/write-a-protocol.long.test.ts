@@ -67,6 +67,6 @@ test('the rule that the page says to break is found broken', () => {
   };
   expect(conforms).toBe(false);
   expect(rows.filter(({ problems }) => problems.length > 0).map(({ scene }) => scene)).toContain(
-    'a crash inside a flush loses nothing durable, and it recovers',
+    'a crash inside a flush or a compaction loses nothing durable, and it recovers',
   );
 });

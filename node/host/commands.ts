@@ -3,6 +3,7 @@
 import type { Command } from '../contract.ts';
 import { isFields, isReconfigure } from '../kit/shape.ts';
 import type { Fields } from '../kit/shape.ts';
+import type { Reply } from '../ports.ts';
 import { NODE_ID } from './checks.ts';
 
 const MAX_BATCH = 1_000;
@@ -29,6 +30,10 @@ export function readCommands(body: string): Commands | Malformed {
   } catch {
     return { malformed: 'the body is not JSON' };
   }
+  return checkCommands(value);
+}
+
+export function checkCommands(value: unknown): Commands | Malformed {
   const batch = Array.isArray(value);
   const list: readonly unknown[] = Array.isArray(value) ? value : [value];
   if (list.length === 0) return { malformed: 'an empty batch' };
@@ -44,19 +49,26 @@ export function readCommands(body: string): Commands | Malformed {
   return { commands: list as readonly Command[], batch };
 }
 
+/** The reply to commands that the node has not taken. */
+export function refusalOf(why: Malformed | 'held' | 'full'): Reply & { readonly error: string } {
+  if (typeof why !== 'string') return { outcome: 'fail', reason: 'malformed', error: why.malformed };
+  const error = why === 'held' ? 'this node is held; POST /control/go releases it' : 'too many commands wait here';
+  return { outcome: 'fail', reason: 'busy', error };
+}
+
 /** Reads a change of membership, which only /control may request. */
 export function readReconfigure(value: unknown): Commands | Malformed {
   const wrong = wrongCommand(value, (op) => {
-    const named = [op['add'], op['remove']].flat();
+    const named = [op['add'], op['remove'], op['learn'] ?? []].flat();
     const fits =
       op['type'] === 'reconfigure' &&
-      Object.keys(op).length === 3 &&
+      Object.keys(op).length === (op['learn'] === undefined ? 3 : 4) &&
       named.every((id) => typeof id === 'string' && NODE_ID.test(id)) &&
       isReconfigure(op);
     return fits
       ? null
-      : "op: {type: 'reconfigure', add: ['n6'], remove: ['n1']}, up to 64 node ids in each list, none twice, " +
-          'one at least';
+      : "op: {type: 'reconfigure', add: ['n6'], remove: ['n1']}, and learn: ['n7'] for learners; up to 64 node ids " +
+          'in each list, none twice, one at least';
   });
   return wrong === null ? { commands: [value as Command], batch: false } : { malformed: wrong };
 }

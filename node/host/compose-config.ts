@@ -4,9 +4,9 @@
 import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ClusterFile, HostConfig } from '../replica-config.ts';
-import { FILE } from './disk.ts';
 import { makeFolder, syncFolder } from './durable-folder.ts';
 import { codeOf, EXIT, Failure } from './failure.ts';
+import { FILE } from './log-file.ts';
 import { createDurably } from './lost-disk.ts';
 
 /** The folders of the secrets and of the volume. */

@@ -67,6 +67,11 @@ const RULES: readonly Rule[] = [
   ['seat.atFollower', oneOf('forward', 'redirect'), "'forward' or 'redirect'"],
   ['seat.run', (value) => typeof value === 'string' && RUN.test(value), 'at most 200 printable ASCII characters'],
   ['seat.life', whole(1, 0xffff_ffff), 'a whole number from 1'],
+  [
+    'seat.compactAfterBytes',
+    (value) => value === undefined || whole(1, 2 ** 36)(value),
+    'a whole number of bytes from 1 to 64 GiB',
+  ],
   ['sockets', mapOf(isAddress), 'a {host, port} for each node, host an IP address'],
   ['http', isAddress, 'a {host, port}, host an IP address'],
   [

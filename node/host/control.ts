@@ -6,7 +6,7 @@ import type { ClockChange } from '../clock.ts';
 import type { NodeId } from '../contract.ts';
 import type { DiskChange } from '../disk-fault.ts';
 import { isFields } from '../kit/shape.ts';
-import { between, isNtp, whole } from './checks.ts';
+import { between, isNtp, NODE_ID, whole } from './checks.ts';
 import type { Check } from './checks.ts';
 import type { Malformed } from './commands.ts';
 
@@ -83,6 +83,14 @@ export function readOrigin(body: unknown): { readonly originNs: bigint } | Malfo
 export function readHalt(body: unknown): { readonly inFlush: boolean } | Malformed {
   const inFlush = isFields(body) ? body['inFlush'] : undefined;
   return typeof inFlush === 'boolean' ? { inFlush } : { malformed: 'inFlush: true or false' };
+}
+
+/** Reads {to: 'n2'}, or {to: null} for whichever node is ready first. */
+export function readTransfer(body: unknown): { readonly to: NodeId | null } | Malformed {
+  const to = isFields(body) ? body['to'] : undefined;
+  return to === null || (typeof to === 'string' && NODE_ID.test(to))
+    ? { to }
+    : { malformed: 'to: a node such as n2, or null for any' };
 }
 
 const MAX_PROBED = 64;

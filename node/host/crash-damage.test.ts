@@ -8,6 +8,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Json } from '../contract.ts';
 import type { DiskChange, DiskKept } from '../disk-fault.ts';
 import { randomStream } from '../kit/random.ts';
+import { textsOf } from '../outbox.ts';
 import { damageLog } from './crash-damage.ts';
 import { openDisk } from './disk.ts';
 
@@ -35,8 +36,8 @@ function open(change: { current: DiskChange | null } = { current: null }) {
   });
   const write = (batch: readonly Json[], replaces = false) =>
     new Promise<void>((resolve) => {
-      if (replaces) disk.replace(batch, resolve);
-      else disk.append(batch, resolve);
+      if (replaces) disk.replace(textsOf(batch), resolve);
+      else disk.append(textsOf(batch), resolve);
       disk.flush();
     });
   return { disk, entries, traces, failures, took, write };
@@ -49,7 +50,7 @@ async function killedInAFlush(unsynced: readonly string[] = ['unsynced']): Promi
   await write(['a']);
   await write(['b', 'c']);
   change.current = { fsyncMs: 3_600_000 };
-  disk.append(unsynced, () => {
+  disk.append(textsOf(unsynced), () => {
     throw new Error('reported durable');
   });
   disk.flush();
@@ -150,11 +151,11 @@ test.each([
     await write(['a']);
     change.current = { fault };
     let durable = false;
-    disk.append(['b'], () => {
+    disk.append(textsOf(['b']), () => {
       durable = true;
     });
     disk.flush();
-    disk.append(['c'], () => {
+    disk.append(textsOf(['c']), () => {
       durable = true;
     });
     change.current = null;

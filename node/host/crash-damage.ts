@@ -6,8 +6,9 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import type { Json } from '../contract.ts';
 import type { DiskKept } from '../disk-fault.ts';
-import { FILE, NEW_FILE } from './disk.ts';
-import { durableBytes, MARK_FILE } from './durable-mark.ts';
+import { COMPACTED_FILE, settleFiles } from './compaction.ts';
+import { durableBytes, identityOf, MARK_FILE } from './durable-mark.ts';
+import { FILE } from './log-file.ts';
 import { recordAt, recordRoom, recordSpans, writeRecord } from './log-record.ts';
 
 /** No valid record begins with these bytes. */
@@ -16,16 +17,16 @@ const UNREADABLE = Buffer.alloc(24, 0xa5);
 /** `random` is the stream of this node's disk. Errors of the file system are thrown on. */
 export function damageLog(folder: string, kept: DiskKept, random: () => number): void {
   if (kept === 'keep') return;
-  fs.rmSync(join(folder, NEW_FILE), { force: true });
   if (kept === 'wipe') {
-    for (const file of [FILE, MARK_FILE]) fs.rmSync(join(folder, file), { force: true });
+    for (const file of [FILE, COMPACTED_FILE, MARK_FILE]) fs.rmSync(join(folder, file), { force: true });
     return;
   }
+  settleFiles(folder);
   const path = join(folder, FILE);
   if (!fs.existsSync(path)) return;
   const fd = fs.openSync(path, 'r+');
   try {
-    const durable = durableBytes(folder, fs.fstatSync(fd, { bigint: true }).ino);
+    const durable = durableBytes(folder, identityOf(fd));
     // The log was replaced, and nobody has been told yet. The new file may survive a crash as a whole.
     if (durable === null) return;
     if (kept === 'lose-unsynced') {

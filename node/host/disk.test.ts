@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { Json } from '../contract.ts';
+import { textsOf } from '../outbox.ts';
 import { openDisk } from './disk.ts';
 import type { DiskSettings } from './disk.ts';
 import { recordRoom, recover, writeRecord } from './log-record.ts';
@@ -43,7 +44,7 @@ async function write(batches: readonly (readonly Json[])[]): Promise<void> {
   const { disk } = openDisk(settings());
   for (const batch of batches) {
     await new Promise<void>((resolve) => {
-      disk.append(batch, resolve);
+      disk.append(textsOf(batch), resolve);
       disk.flush();
     });
   }
@@ -211,10 +212,10 @@ describe('group commit', () => {
     const flushes: number[] = [];
     const { disk } = openDisk(settings({ flushed: (entries) => flushes.push(entries) }));
     const order: string[] = [];
-    disk.append(['a'], () => order.push('a'));
+    disk.append(textsOf(['a']), () => order.push('a'));
     disk.flush();
     for (const entry of ['b', 'c', 'd']) {
-      disk.append([entry], () => order.push(entry));
+      disk.append(textsOf([entry]), () => order.push(entry));
       disk.flush();
     }
     await disk.close();
@@ -235,7 +236,7 @@ describe('group commit', () => {
       });
     });
     const { disk } = openDisk(settings());
-    disk.append(['a'], () => order.push('durable'));
+    disk.append(textsOf(['a']), () => order.push('durable'));
     disk.flush();
     await disk.close();
     expect(order).toEqual(['synced', 'durable']);
@@ -244,7 +245,7 @@ describe('group commit', () => {
   test('a flush takes at least the time that the plan gives it', async () => {
     const tooks: number[] = [];
     const { disk } = openDisk(settings({ minimumMs: 30, flushed: (_entries, _bytes, tookMs) => tooks.push(tookMs) }));
-    disk.append(['a'], () => undefined);
+    disk.append(textsOf(['a']), () => undefined);
     await disk.close();
     expect(tooks).toHaveLength(1);
     expect(tooks[0]).toBeGreaterThanOrEqual(30);
@@ -258,7 +259,7 @@ describe('group commit', () => {
 
   test('a log grows by as much at a time as it is told to', async () => {
     const { disk } = openDisk(settings({ growthBytes: 4_096 }));
-    disk.append(['a'.repeat(5_000)], () => undefined);
+    disk.append(textsOf(['a'.repeat(5_000)]), () => undefined);
     await disk.close();
     expect(fs.statSync(join(folder, 'log')).size).toBe(8_192);
     expect(await reopened()).toEqual(['a'.repeat(5_000)]);
@@ -278,7 +279,7 @@ describe('group commit', () => {
           },
         }),
       );
-      disk[how](['new'], () => {
+      disk[how](textsOf(['new']), () => {
         durable = true;
       });
       disk.flush();
@@ -295,9 +296,9 @@ describe('group commit', () => {
     vi.spyOn(fs, 'fdatasync').mockImplementation((_fd, done) => {
       setImmediate(() => done(Object.assign(new Error('EIO: i/o error'), { code: 'EIO' })));
     });
-    disk.append(['a'], () => durable++);
+    disk.append(textsOf(['a']), () => durable++);
     disk.flush();
-    disk.append(['b'], () => durable++);
+    disk.append(textsOf(['b']), () => durable++);
     await vi.waitFor(() => expect(failures).toHaveLength(1));
     disk.flush();
     expect(failures[0]).toMatch(/^4 n1: the log in .* cannot be kept \(EIO\); check the disk/);
@@ -310,11 +311,11 @@ describe('replacement', () => {
   test('replaces everything before it and nothing after it', async () => {
     const { disk } = openDisk(settings());
     const order: string[] = [];
-    disk.append(['old'], () => order.push('old'));
+    disk.append(textsOf(['old']), () => order.push('old'));
     disk.flush();
-    disk.append(['older'], () => order.push('older'));
-    disk.replace(['snapshot'], () => order.push('snapshot'));
-    disk.append(['new'], () => order.push('new'));
+    disk.append(textsOf(['older']), () => order.push('older'));
+    disk.replace(textsOf(['snapshot']), () => order.push('snapshot'));
+    disk.append(textsOf(['new']), () => order.push('new'));
     disk.flush();
     await disk.close();
     expect(order).toEqual(['old', 'older', 'snapshot', 'new']);
@@ -328,7 +329,7 @@ describe('replacement', () => {
     const failures: unknown[] = [];
     const { disk } = openDisk(settings({ failed: (failure) => failures.push(failure) }));
     vi.spyOn(fs, 'rename').mockImplementation((_from, _to, done) => done(new Error('crash')));
-    disk.replace(['snapshot'], () => failures.push('durable'));
+    disk.replace(textsOf(['snapshot']), () => failures.push('durable'));
     disk.flush();
     await vi.waitFor(() => expect(failures).toHaveLength(1));
     expect(fs.existsSync(join(folder, 'log.new'))).toBe(true);
@@ -339,7 +340,7 @@ describe('replacement', () => {
 
 /**
  * A process that appends 1, 2, 3 … and prints what is durable. In the mode 'between' it halts between a write and its
- * flush.
+ * flush. In the mode 'compacting' it replaces all that it has written by { upTo }, over and over.
  */
 const WRITER = `
 import fs from 'node:fs';
@@ -358,9 +359,14 @@ const { disk, entries } = openDisk({
   failed(failure) { throw failure; },
 });
 count = entries.length;
+let compacts = between === 'compacting';
 const next = () => {
+  if (compacts) {
+    compacts = false;
+    disk.compact([{ upTo: count }], () => { compacts = true; });
+  }
   const mine = ++count;
-  disk.append([mine], () => {
+  disk.append([String(mine)], () => {
     fs.writeSync(1, mine + '\\n');
     next();
     next();
@@ -401,6 +407,14 @@ describe('SIGKILL', () => {
     expect(acknowledged).toBeGreaterThanOrEqual(count);
     expect(entries.length).toBeGreaterThanOrEqual(acknowledged);
     expect(entries).toEqual(entries.map((_, index) => index + 1));
+  });
+
+  test.each([5, 60, 150, 300])('nor is anything lost in a compaction, after %i acknowledged entries', async (count) => {
+    const acknowledged = await killedWriter('compacting', (line) => Number(line) >= count);
+    const [first, ...later] = await reopened();
+    const upTo = (first as { readonly upTo?: number }).upTo ?? 1;
+    expect(later).toEqual(later.map((_, index) => upTo + 1 + index));
+    expect(upTo + later.length).toBeGreaterThanOrEqual(acknowledged);
   });
 
   test('a writer killed between write and flush loses nothing that it acknowledged', async () => {

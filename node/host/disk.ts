@@ -1,43 +1,32 @@
-// The durable log of one node: a preallocated file that is only appended to, with group commit. One flush is in flight;
-// all that is queued meanwhile becomes one record and one write of the next flush. Once a callback has reported entries
-// as durable, they survive any crash. A disk error ends the node and is never retried, because after a failed fsync
-// nobody knows what the disk holds.
+// The durable log of one node, with group commit. One flush is in flight; all that is queued meanwhile becomes one
+// record and one write of the next flush. Once a callback has reported entries as durable, they survive any crash. A
+// disk error ends the node and is never retried, because after a failed fsync nobody knows what the disk holds.
 //
 // After a failed flush, Linux may keep the written pages as clean: they can be read, the next flush succeeds, and the
 // disk has never seen them (Rebello et al., "Can applications recover from fsync failures?", USENIX ATC 2020). So the
 // next life writes again what the mark of durable-mark.ts does not cover, before it uses any of it.
 //
-// A replacement is written to a new file, which is renamed to the log once it is durable: all or nothing.
+// A replacement is written to a new file, which is renamed to the log once it is durable: all or nothing. A compaction
+// does that beside the flushes (compaction.ts).
 
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { assert } from '../assert.ts';
 import type { Json } from '../contract.ts';
 import { DISK_TRACES } from '../disk-fault.ts';
 import type { DiskChange } from '../disk-fault.ts';
+import type { LogSize } from '../ports.ts';
+import { COMPACTED_FILE, finished, settleFiles, writeCompacted } from './compaction.ts';
+import type { Compaction } from './compaction.ts';
 import { makeFolder } from './durable-folder.ts';
-import { durableBytes, DurableMark } from './durable-mark.ts';
+import { durableBytes, DurableMark, identityOf } from './durable-mark.ts';
 import { codeOf, EXIT, Failure } from './failure.ts';
-import { recordRoom, recover, writeRecord } from './log-record.ts';
+import { FILE, GROWTH_BYTES, LogFile, writeAll } from './log-file.ts';
+import { recover } from './log-record.ts';
 
-/** Files in the folder of a node's disk. */
-export const FILE = 'log';
-export const NEW_FILE = 'log.new';
-/**
- * By default the file grows by this much at a time. Most flushes then change no metadata, and fdatasync is a single
- * write.
- */
-const GROWTH_BYTES = 4 << 20;
-/** A larger write buffer is released after use. */
-const KEPT_BUFFER_BYTES = 4 << 20;
-const ZEROS = Buffer.alloc(256 << 10);
+/** A replacement on its way. */
+const NEW_FILE = 'log.new';
 
-type Queued = {
-  readonly replaces: boolean;
-  readonly entries: number;
-  readonly text: string;
-  readonly durable: () => void;
-};
+type Queued = { readonly replaces: boolean; readonly entries: readonly string[]; readonly durable: () => void };
 
 export type DiskSettings = {
   /** Begins each message about a failure. */
@@ -64,19 +53,24 @@ export type DiskSettings = {
 /**
  * Opens or creates the log in a folder, cuts off a torn tail, and makes the returned entries durable. Throws a Failure.
  */
-export function openDisk(settings: DiskSettings): { readonly disk: Disk; readonly entries: readonly Json[] } {
+export function openDisk(settings: DiskSettings): {
+  readonly disk: Disk;
+  readonly entries: readonly Json[];
+  readonly size: LogSize;
+} {
   const path = join(settings.folder, FILE);
   try {
     makeFolder(settings.folder);
     fs.rmSync(join(settings.folder, NEW_FILE), { force: true });
+    settleFiles(settings.folder);
     const existed = fs.existsSync(path);
     const log = existed ? fs.readFileSync(path) : Buffer.alloc(0);
     const found = recover(log);
     if ('damagedAt' in found)
       throw damage(settings, path, found.damagedAt, `a valid record follows at byte ${found.validAt}`);
     const fd = fs.openSync(path, existed ? 'r+' : 'w+');
-    const inode = inodeOf(fd);
-    const durable = durableBytes(settings.folder, inode) ?? 0;
+    const identity = identityOf(fd);
+    const durable = durableBytes(settings.folder, identity) ?? 0;
     if (durable > found.end) {
       fs.closeSync(fd);
       throw damage(settings, path, found.end, `it was durable up to byte ${durable}`);
@@ -84,15 +78,16 @@ export function openDisk(settings: DiskSettings): { readonly disk: Disk; readonl
     if (found.torn) fs.ftruncateSync(fd, found.end);
     const size = found.torn ? found.end : log.length;
     if (durable < found.end) writeAll(fd, log.subarray(durable), size - durable, durable);
-    const allocated = allocate(fd, size, found.end + 1, settings.growthBytes);
+    const { growthBytes = GROWTH_BYTES } = settings;
+    const file = new LogFile(fd, { end: found.end, records: found.records, size }, growthBytes);
     fs.fsyncSync(fd);
     const folderFd = fs.openSync(settings.folder, 'r');
     fs.fsyncSync(folderFd);
     if (found.torn) settings.trace(DISK_TRACES.torn);
-    const file = { fd, inode, end: found.end, allocated, records: found.records };
     return {
       disk: new Disk(settings, file, folderFd, new DurableMark(settings.folder)),
       entries: found.entries,
+      size: found.size,
     };
   } catch (error) {
     throw error instanceof Failure ? error : diskFailure(settings, error);
@@ -119,25 +114,6 @@ function diskFailure(settings: DiskSettings, error: unknown): Failure {
   );
 }
 
-/** Fills the file with zeros up to a multiple of growthBytes that holds `needed` bytes. Returns the new size. */
-function allocate(fd: number, size: number, needed: number, growthBytes = GROWTH_BYTES): number {
-  if (needed <= size) return size;
-  const target = Math.ceil(needed / growthBytes) * growthBytes;
-  for (let at = size; at < target; at += ZEROS.length) writeAll(fd, ZEROS, Math.min(ZEROS.length, target - at), at);
-  return target;
-}
-
-function writeAll(fd: number, buffer: Buffer, length: number, position: number): void {
-  let written = 0;
-  while (written < length) written += fs.writeSync(fd, buffer, written, length - written, position + written);
-}
-
-type OpenFile = { fd: number; readonly inode: bigint; end: number; allocated: number; records: number };
-
-function inodeOf(fd: number): bigint {
-  return fs.fstatSync(fd, { bigint: true }).ino;
-}
-
 /** An error as the kernel would report it. */
 function emulated(fault: 'error' | 'full'): Error {
   const code = fault === 'full' ? 'ENOSPC' : 'EIO';
@@ -155,56 +131,68 @@ export class Disk {
   readonly #settings: DiskSettings;
   readonly #folderFd: number;
   readonly #mark: DurableMark;
-  #file: OpenFile;
+  #file: LogFile;
   #queue: Queued[] = [];
   #inFlight = false;
+  #compaction: Compaction | null = null;
   #failed = false;
-  #buffer = Buffer.allocUnsafe(256 << 10);
   #idle: (() => void)[] = [];
 
-  constructor(settings: DiskSettings, file: OpenFile, folderFd: number, mark: DurableMark) {
+  constructor(settings: DiskSettings, file: LogFile, folderFd: number, mark: DurableMark) {
     this.#settings = settings;
     this.#file = file;
     this.#folderFd = folderFd;
     this.#mark = mark;
-    mark.set(file.inode, file.end);
+    mark.set(file.identity, file.end);
   }
 
-  append(entries: readonly Json[], durable: () => void): void {
-    this.#enqueue(false, entries, durable);
+  /** Entries are JSON texts. */
+  append(entries: readonly string[], durable: () => void): void {
+    this.#queue.push({ replaces: false, entries, durable });
   }
 
-  replace(entries: readonly Json[], durable: () => void): void {
-    this.#enqueue(true, entries, durable);
+  replace(entries: readonly string[], durable: () => void): void {
+    this.#queue.push({ replaces: true, entries, durable });
   }
 
-  #enqueue(replaces: boolean, entries: readonly Json[], durable: () => void): void {
-    const text = JSON.stringify(entries).slice(1, -1);
-    this.#queue.push({ replaces, entries: entries.length, text, durable });
+  /** Replaces everything before this call, in the background. There is one at a time. A replacement makes it void. */
+  compact(entries: readonly Json[], done: (size: number | null) => void): void {
+    const compaction: Compaction = {
+      entries,
+      done,
+      covered: this.#queue.length,
+      since: [],
+      file: null,
+      size: 0,
+      cancelled: false,
+    };
+    this.#compaction = compaction;
+    this.#writeCompacted(compaction).catch((error: unknown) => this.#fail(error));
   }
 
   /** Flushes everything that is queued. If a flush is in flight, the next one begins at its end. */
   flush(): void {
-    if (this.#inFlight || this.#failed || this.#queue.length === 0) return;
-    const queue = this.#queue;
-    this.#queue = [];
+    const compaction = this.#compaction;
+    const switches = compaction !== null && compaction.file !== null;
+    if (this.#inFlight || this.#failed || (this.#queue.length === 0 && !switches)) return;
+    const replacement = this.#queue.findLastIndex((queued) => queued.replaces);
+    const waits = replacement >= 0 && compaction !== null;
+    if (waits && !switches) {
+      // Its end calls this method again.
+      compaction.cancelled = true;
+      return;
+    }
+    const queue = waits ? [] : this.#queue.splice(0);
     this.#inFlight = true;
     const { minimumMs, change, now } = this.#settings;
-    const fault = change()?.fault;
     const startMs = now();
     const endMs = startMs + Math.max(minimumMs, change()?.fsyncMs ?? 0);
     const synced = (bytes: number) => this.#synced(queue, bytes, startMs, endMs);
-    const replacement = queue.findLastIndex((queued) => queued.replaces);
-    // Writes before a replacement are replaced too, and count as durable once it is.
-    const kept = replacement <= 0 ? queue : queue.slice(replacement);
-    const payload = `[${kept
-      .map((queued) => queued.text)
-      .filter((text) => text !== '')
-      .join(',')}]`;
     try {
-      if (fault !== undefined) throw emulated(fault);
-      if (replacement >= 0) this.#replaceFile(payload, synced);
-      else this.#appendRecord(payload, synced);
+      this.#check();
+      // Writes before a replacement are replaced too, and count as durable once it is.
+      if (replacement >= 0 && !waits) this.#replaceFile(textsOf(queue.slice(replacement)), synced);
+      else this.#appendRecord(queue, synced);
     } catch (error) {
       this.#fail(error);
       return;
@@ -214,8 +202,9 @@ export class Disk {
 
   /** Closes the files once nothing is queued or in flight. */
   async close(): Promise<void> {
+    if (this.#compaction !== null) this.#compaction.cancelled = true;
     this.flush();
-    if (this.#inFlight)
+    if (this.#inFlight || this.#compaction !== null)
       await new Promise<void>((resolve) => {
         this.#idle.push(resolve);
       });
@@ -224,38 +213,65 @@ export class Disk {
     this.#mark.close();
   }
 
-  #record(payload: string, sequence: number): number {
-    const room = recordRoom(payload.length);
-    if (this.#buffer.length < room) this.#buffer = Buffer.allocUnsafe(room);
-    return writeRecord(this.#buffer, payload, sequence);
+  /** Throws if a fault of the experiment is in force. */
+  #check(): void {
+    const fault = this.#settings.change()?.fault;
+    if (fault !== undefined) throw emulated(fault);
   }
 
-  #appendRecord(payload: string, synced: (bytes: number) => void): void {
+  #appendRecord(queue: readonly Queued[], synced: (bytes: number) => void): void {
+    const compaction = this.#compaction;
+    const before = this.#file;
+    let texts = textsOf(queue);
+    if (compaction !== null) {
+      for (const text of textsOf(queue.slice(compaction.covered))) compaction.since.push(text);
+      compaction.covered = 0;
+      if (compaction.file !== null) {
+        texts = compaction.since;
+        this.#file = compaction.file;
+        compaction.file = null;
+      }
+    }
     const file = this.#file;
-    assert(file.records < 0xffff_ffff, 'a log holds fewer than 2³² records');
-    const bytes = this.#record(payload, ++file.records);
-    file.allocated = allocate(file.fd, file.allocated, file.end + bytes, this.#settings.growthBytes);
-    writeAll(file.fd, this.#buffer, bytes, file.end);
-    file.end += bytes;
-    if (this.#buffer.length > KEPT_BUFFER_BYTES) this.#buffer = Buffer.allocUnsafe(256 << 10);
+    const bytes = file.append(texts);
     fs.fdatasync(
       file.fd,
-      this.#then(() => synced(bytes)),
+      this.#then(() => {
+        if (compaction !== null && file !== before)
+          this.#renameCompacted(compaction, before).catch((error: unknown) => this.#fail(error));
+        synced(bytes);
+      }),
     );
   }
 
-  #replaceFile(payload: string, synced: (bytes: number) => void): void {
-    const { folder, growthBytes } = this.#settings;
+  async #writeCompacted(compaction: Compaction): Promise<void> {
+    const { folder, growthBytes = GROWTH_BYTES } = this.#settings;
+    const place = { folder, folderFd: this.#folderFd, growthBytes };
+    compaction.file = await writeCompacted(compaction, place, () => this.#check());
+    if (compaction.file === null) this.#endCompaction(compaction, null);
+    else this.flush();
+  }
+
+  async #renameCompacted(compaction: Compaction, before: LogFile): Promise<void> {
+    const { folder } = this.#settings;
+    await finished((done) => fs.rename(join(folder, COMPACTED_FILE), join(folder, FILE), done));
+    await finished((done) => fs.fsync(this.#folderFd, done));
+    await finished((done) => fs.close(before.fd, done));
+    this.#endCompaction(compaction, compaction.size);
+  }
+
+  #endCompaction({ done }: Compaction, size: number | null): void {
+    this.#compaction = null;
+    done(size);
+    this.flush();
+    this.#rest();
+  }
+
+  #replaceFile(texts: readonly string[], synced: (bytes: number) => void): void {
+    const { folder, growthBytes = GROWTH_BYTES } = this.#settings;
     const fd = fs.openSync(join(folder, NEW_FILE), 'w+');
-    const bytes = this.#record(payload, 1);
-    writeAll(fd, this.#buffer, bytes, 0);
-    const file: OpenFile = {
-      fd,
-      inode: inodeOf(fd),
-      end: bytes,
-      allocated: allocate(fd, bytes, bytes + 1, growthBytes),
-      records: 1,
-    };
+    const file = new LogFile(fd, { end: 0, records: 0, size: 0 }, growthBytes);
+    const bytes = file.append(texts);
     fs.fsync(
       fd,
       this.#then(() => {
@@ -293,16 +309,16 @@ export class Disk {
     }
     this.fsyncs++;
     this.#inFlight = false;
-    this.#mark.set(this.#file.inode, this.#file.end);
-    this.#settings.flushed(
-      queue.reduce((sum, queued) => sum + queued.entries, 0),
-      bytes,
-      now() - startMs,
-    );
+    this.#mark.set(this.#file.identity, this.#file.end);
+    if (queue.length > 0) this.#settings.flushed(textsOf(queue).length, bytes, now() - startMs);
     for (const queued of queue) queued.durable();
     this.flush();
     this.#settings.settled();
-    if (!this.#inFlight) for (const resolve of this.#idle.splice(0)) resolve();
+    this.#rest();
+  }
+
+  #rest(): void {
+    if (!this.#inFlight && this.#compaction === null) for (const resolve of this.#idle.splice(0)) resolve();
   }
 
   #fail(error: unknown): void {
@@ -312,4 +328,8 @@ export class Disk {
     this.#settings.trace(DISK_TRACES.failed, isOfKernel(error) ? `${what}, by the kernel` : what);
     this.#settings.failed(diskFailure(this.#settings, error));
   }
+}
+
+function textsOf(queue: readonly Queued[]): string[] {
+  return queue.flatMap(({ entries }) => entries);
 }

@@ -80,6 +80,8 @@ export class EventFile {
   #size: number;
   #sequence: number;
   #text = '';
+  #lastType = '';
+  #stamp = '';
   /**
    * For every INDEX_EVERY_BYTES, the offset at which lines with a sequence number above `after` begin. It lets a tail
    * be read from close to its start.
@@ -112,8 +114,12 @@ export class EventFile {
 
   /** Buffers an event until flush(). */
   emit(event: NodeEvent): void {
-    const atMs = Math.round(this.#now() * 1000) / 1000;
-    this.#text += `{"atMs":${atMs}${this.#envelope}${++this.#sequence},${JSON.stringify(event).slice(1)}\n`;
+    const { type } = event;
+    // The commands of a batch are placed or committed in one go, so the clock is read once for all of them.
+    if (type !== this.#lastType || (type !== 'placed' && type !== 'committed') || this.#text === '')
+      this.#stamp = `{"atMs":${Math.round(this.#now() * 1000) / 1000}${this.#envelope}`;
+    this.#lastType = type;
+    this.#text += `${this.#stamp}${++this.#sequence},${JSON.stringify(event).slice(1)}\n`;
   }
 
   /** Throws a Failure if the file cannot be written or would grow beyond its limit. */

@@ -14,8 +14,10 @@ import type { Clock, ClockChange } from '../clock.ts';
 import type { AnyProtocol, Command, CommandId, Json, NodeId, Position } from '../contract.ts';
 import { DISK_TRACES } from '../disk-fault.ts';
 import type { DiskChange } from '../disk-fault.ts';
+import { HAND_OVER_MS, handOver } from '../hand-over.ts';
 import { randomStream } from '../kit/random.ts';
 import type { Fields } from '../kit/shape.ts';
+import { transfersLeadership } from '../options.ts';
 import { PendingRequests } from '../pending-requests.ts';
 import type { NodeEvent, Ports, Reply } from '../ports.ts';
 import { isKept } from '../replica-config.ts';
@@ -50,7 +52,7 @@ export type HostParts = {
   readonly protocol: AnyProtocol;
   readonly time: TrueTime;
   readonly events: EventFile;
-  /** Ends the process in order. */
+  /** Ends the process in order. Further calls do nothing. */
   readonly stop: () => void;
   /** Ends the process at once, with this error as its last line. */
   readonly fail: (error: unknown) => void;
@@ -81,6 +83,8 @@ export class Host implements NodeApi, Ports {
   #replies: { readonly id: CommandId; readonly reply: Reply }[] = [];
   #scheduled = false;
   #stopped = false;
+  /** Set while the node hands its leadership over before it ends: whether that is done. */
+  #isRelieved: (() => boolean) | null = null;
   #reporter: NodeJS.Timeout | null = null;
   /** Fires when the oldest pending request times out. */
   #expiry: NodeJS.Timeout | null = null;
@@ -145,14 +149,18 @@ export class Host implements NodeApi, Ports {
     });
     this.#disk = opened.disk;
     this.#replica = new Replica(protocol, { ...config.seat, diskLost: diskLost && opened.entries.length === 0 }, this);
-    this.#replica.deliver({ type: 'start', entries: opened.entries });
+    this.#replica.deliver({ type: 'start', entries: opened.entries, log: opened.size });
     this.#loopDelay.enable();
     this.#reporter = setInterval(() => this.#report(), REPORT_MS);
     this.#schedule();
     return true;
   }
 
-  submit(commands: readonly Command[], answer: (replies: readonly Reply[]) => void): 'held' | 'full' | (() => void) {
+  submit(
+    commands: readonly Command[],
+    answer: (replies: readonly Reply[]) => void,
+    placed?: (at: Position) => void,
+  ): 'held' | 'full' | (() => void) {
     const replica = this.#replica;
     if (replica === null || this.#stopped) return 'held';
     if (this.#pending.size + commands.length > this.#config.maxPending) {
@@ -166,10 +174,15 @@ export class Host implements NodeApi, Ports {
     const nowMs = this.#parts.time.now();
     for (const [index, command] of commands.entries()) {
       withdrawals.push(
-        this.#pending.add(command.id, nowMs, (reply) => {
-          replies[index] = reply;
-          if (--missing === 0) answer(replies);
-        }),
+        this.#pending.add(
+          command.id,
+          nowMs,
+          (reply) => {
+            replies[index] = reply;
+            if (--missing === 0) answer(replies);
+          },
+          placed,
+        ),
       );
       replica.deliver({ type: 'command', command });
     }
@@ -266,8 +279,27 @@ export class Host implements NodeApi, Ports {
     this.#schedule();
   }
 
+  transferLeadership(to: NodeId | null): string | null {
+    const { protocol, sockets } = this.#config;
+    if (!transfersLeadership(this.#parts.protocol, this.#config.seat.options))
+      return `${protocol} cannot hand its leadership over`;
+    if (to !== null && sockets[to] === undefined) return `to: there is no node ${to}`;
+    this.#replica?.deliver({ type: 'transfer', to });
+    this.#schedule();
+    return null;
+  }
+
+  /** A leader that can hands over first. A second call ends that wait. */
   stop(): void {
-    this.#parts.stop();
+    const { stop } = this.#parts;
+    const isRelieved = this.#replica === null || this.#isRelieved !== null ? null : handOver(this.#replica);
+    if (isRelieved === null) {
+      stop();
+      return;
+    }
+    this.#isRelieved = isRelieved;
+    setTimeout(stop, HAND_OVER_MS);
+    this.#schedule();
   }
 
   // The replica calls the following methods, its Ports.
@@ -280,12 +312,16 @@ export class Host implements NodeApi, Ports {
     this.#outgoing.push({ to, frame });
   }
 
-  append(entries: readonly Json[], durable: () => void): void {
+  append(entries: readonly string[], durable: () => void): void {
     this.#disk?.append(entries, durable);
   }
 
-  replace(entries: readonly Json[], durable: () => void): void {
+  replace(entries: readonly string[], durable: () => void): void {
     this.#disk?.replace(entries, durable);
+  }
+
+  compact(entries: readonly Json[], done: (size: number | null) => void): void {
+    this.#disk?.compact(entries, done);
   }
 
   setTimer(name: string, afterMs: number): void {
@@ -301,6 +337,7 @@ export class Host implements NodeApi, Ports {
   }
 
   emit(event: NodeEvent): void {
+    if (event.type === 'placed') this.#pending.place(event.id, event.at);
     if (event.type === 'sent' || event.type === 'received') {
       this.#traffic[event.type]++;
       if (event.type === 'sent') this.#traffic.bytes += event.bytes;
@@ -348,7 +385,8 @@ export class Host implements NodeApi, Ports {
     let rounds = 0;
     while (replica.pending && rounds++ < MAX_ROUNDS) replica.turn();
     this.#settle();
-    if (replica.pending) this.#schedule();
+    if (this.#isRelieved?.() === true) this.#parts.stop();
+    else if (replica.pending) this.#schedule();
   };
 
   /** Lets the effects of a turn leave. */
@@ -380,7 +418,7 @@ export class Host implements NodeApi, Ports {
       type: 'traffic',
       ...this.#traffic,
       lost: udp.lost + this.#shaping.lost + this.#lostFrames,
-      corrupt: counters.corrupt + this.#probes.counters.corrupt,
+      corrupt: udp.corrupt + counters.corrupt + this.#probes.counters.corrupt,
       foreign: udp.foreign + counters.foreign + this.#probes.counters.foreign,
       oversized: udp.oversized + counters.oversized,
       fsyncs: this.#disk?.fsyncs ?? 0,

@@ -12,10 +12,11 @@ import * as fc from 'fast-check';
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { PERFECT_LINK } from '../../netem/link.ts';
 import { openProgram } from '../../orchestrator/runners/cluster/node-client.ts';
+import { MAX_BODY_BYTES } from '../client-channel.ts';
 import type { Command } from '../contract.ts';
 import type { Reply } from '../ports.ts';
 import { readCommands } from './commands.ts';
-import { MAX_BODY_BYTES, MAX_OPEN_REQUESTS, openHttp } from './http.ts';
+import { MAX_OPEN_REQUESTS, openHttp } from './http.ts';
 import type { NodeApi } from './http.ts';
 
 const TOKEN = '0123456789abcdef-secret';
@@ -55,6 +56,7 @@ function scripted(): NodeApi {
       setImmediate(answer, message['type'] === 'echo' ? message : null);
       return () => calls.push('nobody waits');
     },
+    transferLeadership: (to) => (to === 'n9' ? 'to: there is no node n9' : (calls.push(`transfer ${to}`), null)),
     stop: () => calls.push('stop'),
   };
 }
@@ -227,6 +229,9 @@ describe('control', () => {
     expect(JSON.parse((await control('probes', {})).body)).toMatchObject({ pending: 0, received: [] });
     expect((await control('clock', { change: null })).status).toBe(200);
     expect((await control('halt', { inFlush: true })).status).toBe(200);
+    expect((await control('transfer', { to: 'n2' })).status).toBe(200);
+    expect((await control('transfer', { to: null })).status).toBe(200);
+    expect((await control('transfer', { to: 'n9' })).body).toContain('there is no node n9');
     expect((await control('origin', { originNs: '12' })).status).toBe(200);
     expect((await control('stop', {})).status).toBe(202);
     expect(calls).toEqual([
@@ -236,12 +241,16 @@ describe('control', () => {
       'probe n9 50',
       'clock null',
       'halt true',
+      'transfer n2',
+      'transfer null',
       'origin 12',
       'stop',
     ]);
   });
 
   test.each<[string, unknown]>([
+    ['transfer', {}],
+    ['transfer', { to: '../n2' }],
     ['links', {}],
     ['links', { links: { n2: {} } }],
     ['links', { links: { n2: { ...PERFECT_LINK, lossPct: 101 } } }],

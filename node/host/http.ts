@@ -12,6 +12,7 @@ import type { Duplex } from 'node:stream';
 import type { Link } from '../../netem/link.ts';
 import type { ProbeOrder, ProbeReport } from '../../netem/probe.ts';
 import { PROGRAM } from '../carried.ts';
+import { MAX_BODY_BYTES } from '../client-channel.ts';
 import type { ClockChange } from '../clock.ts';
 import type { Command, Json, NodeId, Position } from '../contract.ts';
 import type { DiskChange } from '../disk-fault.ts';
@@ -20,9 +21,17 @@ import type { Fields } from '../kit/shape.ts';
 import type { Reply } from '../ports.ts';
 import type { HostConfig } from '../replica-config.ts';
 import type { Transaction } from '../slots.ts';
-import { readCommands, readReconfigure } from './commands.ts';
+import { readCommands, readReconfigure, refusalOf } from './commands.ts';
 import type { Commands, Malformed } from './commands.ts';
-import { readClockChange, readDiskChange, readHalt, readLinks, readOrigin, readProbes } from './control.ts';
+import {
+  readClockChange,
+  readDiskChange,
+  readHalt,
+  readLinks,
+  readOrigin,
+  readProbes,
+  readTransfer,
+} from './control.ts';
 import { bindFailure } from './failure.ts';
 import { isLoopback } from './loopback.ts';
 
@@ -36,9 +45,14 @@ const http = process.getBuiltinModule('node:http');
 export interface NodeApi {
   /**
    * Submits all commands or none: 'held' if the node has not started yet, 'full' if too many commands wait. Otherwise
-   * returns a function to call when nobody waits for the replies any longer.
+   * returns a function to call when nobody waits for the replies any longer. placed: called instead of `answer` once a
+   * command has its place in the log, for a client that does not wait for more.
    */
-  submit(commands: readonly Command[], answer: (replies: readonly Reply[]) => void): 'held' | 'full' | (() => void);
+  submit(
+    commands: readonly Command[],
+    answer: (replies: readonly Reply[]) => void,
+    placed?: (at: Position) => void,
+  ): 'held' | 'full' | (() => void);
   status(): Json;
   transaction(at: Position): Transaction | 'held';
   query(
@@ -55,6 +69,11 @@ export interface NodeApi {
   changeDisk(change: DiskChange | null): void;
   /** If true, the next flush never ends and nothing happens after it. False cancels that. */
   haltInFlush(halts: boolean): void;
+  /**
+   * Makes another node the leader, or with null the one that is ready first, if this node leads. Returns null, or why
+   * that is impossible.
+   */
+  transferLeadership(to: NodeId | null): string | null;
   /** Starts to send probes. Returns null, or what is wrong with the order. */
   probe(order: ProbeOrder): string | null;
   /** What was measured since the last call. */
@@ -66,10 +85,10 @@ export interface NodeApi {
    * waits for the answer any longer. The answer is null if the program ends without one.
    */
   askProgram(message: Fields, answer: (body: Fields | null) => void): (() => void) | null;
+  /** Ends in order. */
   stop(): void;
 }
 
-export const MAX_BODY_BYTES = 1 << 20;
 const MAX_HEADER_BYTES = 8 << 10;
 const MAX_CONNECTIONS = 4_096;
 /** Unanswered requests per connection. A client that pipelines more gets 503. */
@@ -170,6 +189,8 @@ class ClientServer {
       refuse(response, 401, "all but /status needs the run's token here: Authorization: Bearer …");
     } else if (method === 'POST' && url === '/commands') {
       readBody(request, response, (body) => this.#submit(readCommands(body), connection, response));
+    } else if (method === 'POST' && url === '/commands?answer=placed') {
+      readBody(request, response, (body) => this.#submit(readCommands(body), connection, response, true));
     } else if (method === 'POST' && url === '/messages') {
       readBody(request, response, (body) => this.#tell(body, connection, response));
     } else if (method === 'POST' && url.startsWith('/control/')) {
@@ -203,26 +224,30 @@ class ClientServer {
     return timingSafeEqual(digest(request.headers.authorization ?? ''), this.#token);
   }
 
-  #submit(read: Commands | Malformed, connection: Connection, response: ServerResponse): void {
-    if ('malformed' in read) {
-      answer(response, 400, { outcome: 'fail', reason: 'malformed', error: read.malformed });
+  /** early: answers as soon as the command has its place in the log, before it is committed. */
+  #submit(read: Commands | Malformed, connection: Connection, response: ServerResponse, early = false): void {
+    if ('malformed' in read || (early && read.batch)) {
+      answer(response, 400, refusalOf('malformed' in read ? read : { malformed: 'answer=placed takes one command' }));
       return;
     }
     let withdraw: (() => void) | null = null;
-    const taken = this.#node.submit(read.commands, (replies) => {
+    const done = (status: number, body: unknown) => {
       if (withdraw !== null) connection.withdrawals.delete(withdraw);
+      answer(response, status, body);
+    };
+    const replied = (replies: readonly Reply[]) => {
       const first = replies[0] as Reply;
-      if (read.batch) answer(response, 200, replies);
-      else answer(response, statusOf(first), first);
-    });
+      done(read.batch ? 200 : statusOf(first), read.batch ? replies : first);
+    };
+    const placed = (at: Position) => done(202, { outcome: 'pending', at, transaction_id: `${at.epoch}.${at.slot}` });
+    const taken = this.#node.submit(read.commands, replied, early ? placed : undefined);
     if (typeof taken === 'function') {
       if (response.headersSent) return;
       withdraw = taken;
       connection.withdrawals.add(withdraw);
       return;
     }
-    const error = taken === 'held' ? 'this node is held; POST /control/go releases it' : 'too many commands wait here';
-    answer(response, 503, { outcome: 'fail', reason: 'busy', error });
+    answer(response, 503, refusalOf(taken));
   }
 
   #tell(body: string, connection: Connection, response: ServerResponse): void {
@@ -321,6 +346,8 @@ class ClientServer {
         return perform(readHalt(body), ({ inFlush }) => {
           node.haltInFlush(inFlush);
         });
+      case 'transfer':
+        return perform(readTransfer(body), ({ to }) => node.transferLeadership(to));
       case 'probe':
         return perform(readProbes(body), ({ order }) => node.probe(order));
       case 'probes':
@@ -329,7 +356,11 @@ class ClientServer {
         response.on('finish', () => node.stop());
         return answer(response, 202, {});
       default:
-        refuse(response, 404, 'control has go, origin, links, clock, disk, halt, probe, probes, reconfigure, stop');
+        refuse(
+          response,
+          404,
+          'control has go, origin, links, clock, disk, halt, transfer, probe, probes, reconfigure, stop',
+        );
     }
   }
 }

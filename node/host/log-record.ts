@@ -10,6 +10,7 @@
 
 import { crc32 } from 'node:zlib';
 import type { Json } from '../contract.ts';
+import type { LogSize } from '../ports.ts';
 
 const HEADER_BYTES = 16;
 const ALIGN = 8;
@@ -35,6 +36,32 @@ export function writeRecord(buffer: Buffer, payload: string, sequence: number): 
   buffer.writeUInt32LE(sequence, 12);
   buffer.writeUInt32LE(crc32(buffer.subarray(8, end)), 4);
   return aligned;
+}
+
+/**
+ * The first record of a file, in parts that are to be written one after the other. The header comes last. Returns where
+ * the record ends. `payload` is divided in any way.
+ */
+export function* recordInParts(
+  payload: readonly Buffer[],
+): Generator<{ readonly at: number; readonly bytes: Buffer }, number> {
+  const header = Buffer.alloc(HEADER_BYTES);
+  header.writeUInt32LE(MAGIC, 0);
+  header.writeUInt32LE(
+    payload.reduce((sum, { length }) => sum + length, 0),
+    8,
+  );
+  header.writeUInt32LE(1, 12);
+  let sum = crc32(header.subarray(8));
+  let at = HEADER_BYTES;
+  for (const bytes of payload) {
+    sum = crc32(bytes, sum);
+    yield { at, bytes };
+    at += bytes.length;
+  }
+  header.writeUInt32LE(sum, 4);
+  yield { at: 0, bytes: header };
+  return alignedBytes(at);
 }
 
 type Found = { readonly sequence: number; readonly payload: Buffer; readonly end: number };
@@ -63,7 +90,14 @@ function nextRecord(log: Buffer, from: number): number | null {
 
 export type Recovered =
   /** The log ends at `end`. `torn` says that unreadable bytes begin there, which have to be cut off. */
-  | { readonly entries: readonly Json[]; readonly end: number; readonly records: number; readonly torn: boolean }
+  | {
+      readonly entries: readonly Json[];
+      readonly end: number;
+      readonly records: number;
+      readonly torn: boolean;
+      /** A log that was replaced has all that replaced it in its first record. */
+      readonly size: LogSize;
+    }
   /** A bad record at `damagedAt` is followed by a valid one. */
   | { readonly damagedAt: number; readonly validAt: number };
 
@@ -72,11 +106,13 @@ export function recover(log: Buffer): Recovered {
   const entries: Json[] = [];
   let at = 0;
   let records = 0;
+  const size = { replaced: 0, since: 0 };
   for (;;) {
     const found = recordAt(log, at);
     if (found === null || found.sequence !== records + 1) break;
     // Pushed one by one, because spreading a long array overflows the stack.
     for (const entry of JSON.parse(found.payload.toString('utf8')) as Json[]) entries.push(entry);
+    size[records === 0 ? 'replaced' : 'since'] += found.payload.length;
     records++;
     at = found.end;
   }
@@ -84,5 +120,5 @@ export function recover(log: Buffer): Recovered {
   const torn = !rest.equals(Buffer.alloc(rest.length));
   const validAt = torn ? nextRecord(log, at) : null;
   if (validAt !== null) return { damagedAt: at, validAt };
-  return { entries, end: at, records, torn };
+  return { entries, end: at, records, torn, size };
 }

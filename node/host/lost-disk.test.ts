@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { damageLog } from './crash-damage.ts';
-import { FILE } from './disk.ts';
+import { FILE } from './log-file.ts';
 import { isDiskLost } from './lost-disk.ts';
 
 let folder: string;

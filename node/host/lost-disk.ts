@@ -4,9 +4,9 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import type { NodeId } from '../contract.ts';
-import { FILE } from './disk.ts';
 import { makeFolder } from './durable-folder.ts';
 import { codeOf, EXIT, Failure } from './failure.ts';
+import { FILE } from './log-file.ts';
 
 const LOST_FILE = 'log.lost';
 

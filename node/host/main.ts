@@ -5,6 +5,7 @@
 import { fstatSync } from 'node:fs';
 import { argv } from 'node:process';
 import { importProtocol, PROTOCOL_NAMES } from '../registry.ts';
+import type { HostConfig } from '../replica-config.ts';
 import { readConfig } from './config.ts';
 import { openEventFile } from './event-file.ts';
 import { EXIT, Failure, placeOf } from './failure.ts';
@@ -12,7 +13,8 @@ import { Host } from './host.ts';
 import { openHttp } from './http.ts';
 import { loadProtocols } from './plugins.ts';
 import { openTrueTime } from './time.ts';
-import { openUdp } from './udp.ts';
+import { UdpClients } from './udp-clients.ts';
+import { openUdp, type Udp } from './udp.ts';
 
 let name = 'node';
 /** Writes the buffered events. Those that led to a bug are the most useful. */
@@ -39,6 +41,25 @@ function watchParent(gone: () => void): void {
   const stdin = fstatSync(0, { throwIfNoEntry: false });
   if (stdin === undefined || !(stdin.isFIFO() || stdin.isSocket())) return;
   process.stdin.on('end', gone).on('error', gone).resume();
+}
+
+/** Other nodes and clients share one UDP socket. */
+async function openSocket({ seat, sockets }: HostConfig, host: Host, now: () => number): Promise<Udp> {
+  const clients = new UdpClients({
+    config: seat,
+    bytes: host.bytes,
+    now,
+    submit: (commands, answer) => host.submit(commands, answer),
+    send: (to, frame) => udp.send(to, frame),
+  });
+  const udp: Udp = await openUdp({
+    self: seat.self,
+    sockets,
+    frameBytes: seat.frameBytes,
+    received: host.received,
+    requested: (frame, from) => clients.received(frame, from),
+  });
+  return udp;
 }
 
 async function main(): Promise<void> {
@@ -72,11 +93,10 @@ async function main(): Promise<void> {
     host.close().then(() => process.exit(EXIT.ok), fail);
   };
   const host = new Host({ config, protocol, time, events, stop, fail });
-  host.useSocket(
-    await openUdp({ self, sockets: config.sockets, frameBytes: config.seat.frameBytes, received: host.received }),
-  );
+  host.useSocket(await openSocket(config, host, time.now));
   const servers = await openHttp(config, self, host);
-  process.on('SIGTERM', stop).on('SIGINT', stop);
+  // SIGINT and the end of the parent mean the whole cluster, where nobody is left to lead.
+  process.on('SIGTERM', () => host.stop()).on('SIGINT', stop);
   watchParent(stop);
   if (!config.held) host.go();
 }

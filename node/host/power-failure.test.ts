@@ -3,20 +3,26 @@
 // but no later flush writes them.
 
 import fs from 'node:fs';
+import type { NoParamCallback } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
+import { crc32 } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { clusterFile } from '../../orchestrator/runners/services/cluster-file.ts';
 import type { Json } from '../contract.ts';
+import { textsOf } from '../outbox.ts';
 import { nextConfig } from './compose-config.ts';
 import { openDisk } from './disk.ts';
 import { recover } from './log-record.ts';
 
 type Pages = { durable: Buffer; dirty: (readonly [from: number, to: number])[] };
 
-const { openSync, mkdirSync, renameSync, writeSync, fsyncSync, fdatasync, fsync } = fs;
-const REAL = { openSync, mkdirSync, renameSync, writeSync, fsyncSync, fdatasync, fsync };
+const { openSync, mkdirSync, renameSync, rename, writeSync, write, fsyncSync, fdatasync, fsync } = fs;
+const REAL = { openSync, mkdirSync, renameSync, rename, writeSync, write, fsyncSync, fdatasync, fsync };
+
+/** The files of a folder. */
+type Files = { readonly [name: string]: Buffer };
 
 class Machine {
   readonly folder = fs.mkdtempSync(join(tmpdir(), 'lab-power-'));
@@ -24,16 +30,23 @@ class Machine {
   readonly fleeting = new Set<string>();
   /** The number of flushes from now on that fail, of those that write something. */
   failing = 0;
+  /** Called after each change that a failure of the power may catch. */
+  changed: () => void = () => undefined;
   readonly #paths = new Map<number, string>();
   /** By inode. */
   readonly #files = new Map<bigint, Pages>();
+  /** What the folder itself holds durably. */
+  #names: ReadonlyMap<string, bigint> = new Map();
 
   constructor() {
     fs.openSync = (path, ...rest) => {
       const name = resolve(String(path));
       if (!fs.existsSync(name)) this.fleeting.add(name);
+      const isNew = !fs.existsSync(name);
       const fd = REAL.openSync(path, ...rest);
       this.#paths.set(fd, name);
+      // The inode may have belonged to another file.
+      if (isNew) this.#files.delete(fs.fstatSync(fd, { bigint: true }).ino);
       return fd;
     };
     fs.mkdirSync = ((path: string, options: fs.MakeDirectoryOptions) => {
@@ -44,15 +57,33 @@ class Machine {
       REAL.renameSync(from, to);
       this.fleeting.delete(resolve(String(from)));
       this.fleeting.add(resolve(String(to)));
+      this.changed();
     };
+    fs.rename = ((from: string, to: string, done: NoParamCallback) => {
+      fs.renameSync(from, to);
+      setImmediate(done, null);
+    }) as typeof fs.rename;
     fs.writeSync = ((fd: number, buffer: Buffer, offset: number, length: number, position: number) => {
       this.#pagesOf(fd).dirty.push([position, position + length]);
       return REAL.writeSync(fd, buffer, offset, length, position);
     }) as typeof fs.writeSync;
+    fs.write = ((
+      fd: number,
+      buffer: Buffer,
+      offset: number,
+      length: number,
+      position: number,
+      done: (error: Error | null, bytes: number) => void,
+    ) => {
+      setImmediate(done, null, fs.writeSync(fd, buffer, offset, length, position));
+      this.changed();
+    }) as typeof fs.write;
     fs.fsyncSync = (fd) => this.#flush(fd);
     const flush = (fd: number, done: (error: Error | null) => void) => {
       try {
+        this.changed();
         this.#flush(fd);
+        this.changed();
         setImmediate(done, null);
       } catch (error) {
         setImmediate(done, error as Error);
@@ -79,6 +110,7 @@ class Machine {
     }
     const path = this.#paths.get(fd) ?? '';
     for (const name of this.fleeting) if (dirname(name) === path) this.fleeting.delete(name);
+    if (path === this.folder) this.#names = this.#namesNow();
     if (dirty.length === 0) return;
     const before = pages.durable;
     pages.durable = Buffer.alloc(fs.fstatSync(fd).size);
@@ -91,6 +123,25 @@ class Machine {
     const { ino } = fs.statSync(join(this.folder, 'log'), { bigint: true });
     const found = recover(this.#files.get(ino)?.durable ?? Buffer.alloc(0));
     return 'entries' in found ? found.entries : [];
+  }
+
+  #namesNow(): ReadonlyMap<string, bigint> {
+    const inodeOf = (name: string) => fs.statSync(join(this.folder, name), { bigint: true }).ino;
+    return new Map(fs.readdirSync(this.folder).map((name) => [name, inodeOf(name)]));
+  }
+
+  /**
+   * What a failure of the power may leave now. The kernel may have written names, pages or both before it was asked to.
+   */
+  get possible(): readonly Files[] {
+    const now = this.#namesNow();
+    const whole = new Map([...now].map(([name, inode]) => [inode, fs.readFileSync(join(this.folder, name))]));
+    const durable = (inode: bigint) => this.#files.get(inode)?.durable ?? Buffer.alloc(0);
+    return [this.#names, now].flatMap((names) =>
+      [durable, (inode: bigint) => whole.get(inode) ?? durable(inode)].map((content) =>
+        Object.fromEntries([...names].map(([name, inode]) => [name, Buffer.from(content(inode))])),
+      ),
+    );
   }
 
   end(): void {
@@ -128,7 +179,7 @@ function open(folder: string) {
   const write = (how: 'append' | 'replace', ...batch: readonly Json[]) =>
     new Promise<boolean>((report) => {
       failed = () => report(false);
-      disk[how](batch, () => report(true));
+      disk[how](textsOf(batch), () => report(true));
       disk.flush();
     });
   return { disk, entries, write };
@@ -204,3 +255,48 @@ test('a bad last record is the torn tail of a flush only where it was never dura
     expect(next.entries).toEqual(['first']);
     await next.disk.close();
   }));
+
+test('whenever the power fails during a compaction, the next life has all that was reported', async () => {
+  const found = new Map<string, { readonly reported: number; readonly files: Files }>();
+  await onMachine(async (machine) => {
+    const { disk } = open(machine.folder);
+    let reported = 0;
+    machine.changed = () => {
+      for (const files of machine.possible) {
+        const key = Object.entries(files).map(([name, content]) => `${name} ${crc32(content)}`);
+        found.set(key.join(), { reported, files });
+      }
+    };
+    const compactions = { begun: 0, done: 0 };
+    await new Promise<void>((resolve) => {
+      const persist = (next: number) => {
+        if (next % 4 === 0 && compactions.begun === compactions.done) {
+          disk.compact([{ upTo: next - 1 }, LARGE], () => compactions.done++);
+          compactions.begun++;
+        }
+        disk.append(textsOf([next]), () => {
+          reported = next;
+          if (compactions.done < 2) persist(next + 1);
+          else resolve();
+        });
+      };
+      persist(1);
+      disk.flush();
+    });
+    await disk.close();
+  });
+  const short = new Set<number>();
+  for (const { reported, files } of found.values()) {
+    const folder = fs.mkdtempSync(join(tmpdir(), 'lab-power-'));
+    for (const [name, content] of Object.entries(files)) fs.writeFileSync(join(folder, name), content);
+    const { disk, entries } = open(folder);
+    await disk.close();
+    fs.rmSync(folder, { recursive: true });
+    const upTo = (entries[0] as { readonly upTo?: number } | undefined)?.upTo ?? 0;
+    const later = entries.slice(upTo > 0 ? 2 : 0);
+    expect(later).toEqual(later.map((_, index) => upTo + 1 + index));
+    expect(upTo + later.length).toBeGreaterThanOrEqual(reported);
+    short.add(upTo);
+  }
+  expect(short.size).toBe(3);
+});

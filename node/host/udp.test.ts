@@ -15,7 +15,7 @@ const port = 20_000 + (process.pid % 10_000);
 const sockets = { n1: { host: '127.0.0.2', port }, n2: { host: '127.0.0.3', port } };
 
 async function open(self: 'n1' | 'n2', received: (frame: Uint8Array) => void = () => undefined): Promise<Udp> {
-  const udp = await openUdp({ self, sockets, frameBytes: 1_400, received });
+  const udp = await openUdp({ self, sockets, frameBytes: 1_400, received, requested: () => 'foreign' });
   opened.push(udp);
   return udp;
 }
@@ -30,7 +30,7 @@ test('datagrams of members arrive; foreign and oversized ones are counted and dr
   n2.send('n1', new Uint8Array(1_401));
   n2.send('n1', new Uint8Array(1_400));
   n2.send('n1', new Uint8Array(0));
-  await vi.waitFor(() => expect(n1.totals).toEqual({ lost: 0, foreign: 1, oversized: 1 }));
+  await vi.waitFor(() => expect(n1.totals).toEqual({ lost: 0, corrupt: 0, foreign: 1, oversized: 1 }));
   await vi.waitFor(() => expect(frames).toEqual([1_400, 0]));
 });
 
@@ -40,7 +40,7 @@ test('a datagram that the kernel refuses to send is lost', async () => {
   await vi.waitFor(() => expect(n1.totals.lost).toBe(1));
   n1.send('n2', new Uint8Array(10));
   n1.send('n9', new Uint8Array(10));
-  expect(n1.totals).toEqual({ lost: 2, foreign: 0, oversized: 0 });
+  expect(n1.totals).toEqual({ lost: 2, corrupt: 0, foreign: 0, oversized: 0 });
 });
 
 test('an address in use and one that this machine lacks are reported with the remedy', async () => {
@@ -50,6 +50,12 @@ test('an address in use and one that this machine lacks are reported with the re
   );
   const elsewhere = { n1: { host: '192.0.2.1', port } };
   await expect(
-    openUdp({ self: 'n1', sockets: elsewhere, frameBytes: 1_400, received: () => undefined }),
+    openUdp({
+      self: 'n1',
+      sockets: elsewhere,
+      frameBytes: 1_400,
+      requested: () => 'foreign',
+      received: () => undefined,
+    }),
   ).rejects.toThrow(/n1: 192\.0\.2\.1:\d+\/udp: this machine has no such address/);
 });

@@ -1,9 +1,11 @@
-// The UDP socket of one node. It accepts datagrams from the other members only. Oversized and foreign ones are counted
-// and dropped, and so are those that the kernel refuses to send: a protocol sees loss, never an exception.
+// The UDP socket of one node. It accepts datagrams from the other members, and requests of clients. Oversized and
+// foreign ones are counted and dropped, and so are those that the kernel refuses to send: a protocol sees loss, never
+// an exception.
 
 import dgram from 'node:dgram';
 import { isIPv6 } from 'node:net';
 import type { NodeId } from '../contract.ts';
+import { kindOf } from '../wire.ts';
 import { bindFailure } from './failure.ts';
 
 /** Bursts wait in the kernel during a turn. Linux grants at most net.core.rmem_max, doubled. */
@@ -17,6 +19,8 @@ export type UdpSettings = {
   readonly frameBytes: number;
   /** Called for each accepted datagram. All that are readable arrive before the next turn of the event loop. */
   readonly received: (frame: Uint8Array) => void;
+  /** Called for each request of a client. Returns why it was dropped, or null. */
+  readonly requested: (frame: Uint8Array, from: Address) => 'corrupt' | 'foreign' | 'oversized' | null;
 };
 
 /** Binds the node's socket. Rejects with a Failure. */
@@ -39,7 +43,7 @@ export async function openUdp(settings: UdpSettings): Promise<Udp> {
 
 export class Udp {
   /** Totals of this life. The kernel refused to send those that are `lost`. */
-  readonly totals = { lost: 0, foreign: 0, oversized: 0 };
+  readonly totals = { lost: 0, corrupt: 0, foreign: 0, oversized: 0 };
   readonly #socket: dgram.Socket;
   readonly #sockets: ReadonlyMap<NodeId, Address>;
   #closed = false;
@@ -50,17 +54,23 @@ export class Udp {
     const known = new Set<string>();
     for (const [id, { host, port }] of this.#sockets) if (id !== settings.self) known.add(`${host}:${port}`);
     socket.on('message', (frame, sender) => {
-      if (!known.has(`${sender.address}:${sender.port}`)) this.totals.foreign++;
+      const isMember = known.has(`${sender.address}:${sender.port}`);
+      // Nothing can be sent to port 0.
+      if (!isMember && (kindOf(frame) !== 'request' || sender.port === 0)) this.totals.foreign++;
       else if (frame.length > settings.frameBytes) this.totals.oversized++;
-      else settings.received(frame);
+      else if (isMember) settings.received(frame);
+      else {
+        const dropped = settings.requested(frame, { host: sender.address, port: sender.port });
+        if (dropped !== null) this.totals[dropped]++;
+      }
     });
     socket.on('error', () => {
       this.totals.lost++;
     });
   }
 
-  send(to: NodeId, frame: Uint8Array): void {
-    const address = this.#sockets.get(to);
+  send(to: NodeId | Address, frame: Uint8Array): void {
+    const address = typeof to === 'string' ? this.#sockets.get(to) : to;
     if (this.#closed || address === undefined) {
       this.totals.lost++;
       return;

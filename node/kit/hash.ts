@@ -1,22 +1,20 @@
 // SHA-256 of texts and of JSON values. A value is hashed in its canonical form, with sorted keys and no spaces, so that
 // it has the same hash on every node, whatever the order in which its keys arrived.
 
-import { sha256 as digest } from '@noble/hashes/sha2.js';
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import type { Json } from '../contract.ts';
+import { sha256Hex } from '../crypto.ts';
 import { Memory } from './memory.ts';
 
-const digests = new Memory<string, string>();
 const digestsOfValues = new Memory<string, string>();
 
-/** SHA-256 as 64 lower-case hexadecimal digits, which sort like the bytes. For a text that is hashed only once. */
+/** SHA-256 as 64 lower-case hexadecimal digits, which sort like the bytes. */
 export function digestOf(text: string): string {
-  return bytesToHex(digest(utf8ToBytes(text)));
+  return sha256Hex(text);
 }
 
-/** The same with a cache, for a text that other nodes will hash too. */
+/** Another name for the same. */
 export function sha256(text: string): string {
-  return digests.recall(text, () => digestOf(text));
+  return sha256Hex(text);
 }
 
 /** SHA-256 of the canonical form. */

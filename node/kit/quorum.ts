@@ -12,7 +12,14 @@ export function majorityOf(members: number): number {
  * per member, and is sorted in place.
  */
 export function quorumSlot(held: number[], quorum: number): number {
-  return held.sort((a, b) => b - a)[quorum - 1] ?? 0;
+  // For so few numbers, inserting is several times as fast as Array.sort.
+  for (let next = 1; next < held.length; next++) {
+    const slot = held[next] as number;
+    let at = next;
+    for (; at > 0 && (held[at - 1] as number) < slot; at--) held[at] = held[at - 1] as number;
+    held[at] = slot;
+  }
+  return held[quorum - 1] ?? 0;
 }
 
 /** Counts each voter once. */

@@ -55,11 +55,14 @@ export function membersOf(value: Json | undefined): readonly NodeId[] | null {
   return new Set(value).size === value.length ? value : null;
 }
 
-/** Whether the operation adds or removes at least one node, and none both ways. */
+/** Whether the operation concerns at least one node, and none in two ways. */
 export function isReconfigure(op: Fields): op is Reconfigure {
   const add = membersOf(op['add']);
   const remove = membersOf(op['remove']);
-  return add !== null && remove !== null && add.length + remove.length > 0 && !add.some((id) => remove.includes(id));
+  const learn = op['learn'] === undefined ? [] : membersOf(op['learn']);
+  if (add === null || remove === null || learn === null) return false;
+  const named = [...add, ...remove, ...learn];
+  return named.length > 0 && new Set(named).size === named.length;
 }
 
 function isOperation(value: Json | undefined): value is Operation {

@@ -18,6 +18,7 @@ import { runTrial } from '../../test/trial.ts';
 import type { AnyProtocol, NodeId } from '../contract.ts';
 import { paxos } from './paxos.ts';
 import type { Options } from './paxos/options.ts';
+import type { Process } from './paxos/process.ts';
 
 for (const leader of sampleOf(0, ['any']))
   conformance({ ...paxos, name: 'paxos, any proposer,', defaults: { ...paxos.defaults, leader } });
@@ -25,7 +26,11 @@ for (const leader of sampleOf(0, ['any']))
 test('acceptors that hear a stable leader keep it over a cut link', async () => {
   const hearingNobody: AnyProtocol = {
     ...paxos,
-    create: (env: Parameters<typeof paxos.create>[0]) => Object.assign(paxos.create(env), { hasLeader: () => false }),
+    create: (env: Parameters<typeof paxos.create>[0]) => {
+      const machine = paxos.create(env) as Process;
+      machine.candidacy.hasLeader = () => false;
+      return machine;
+    },
   };
   const problemsOf = async (protocol: AnyProtocol) =>
     (

@@ -2,13 +2,11 @@
 // quorums). The roles are in paxos/proposer.ts, acceptor.ts and learner.ts, and paxos/process.ts combines them.
 // docs/protocols/paxos.md lists the differences from these texts.
 
-import { protocol } from '../contract.ts';
-import type { Json } from '../contract.ts';
+import { type Json, protocol } from '../contract.ts';
 import { advice, election } from './paxos/advice.ts';
 import { expected } from './paxos/expected-latency.ts';
 import type { Entry } from './paxos/messages.ts';
-import { DEFAULTS, leadership, resolve, survivesLostDisk } from './paxos/options.ts';
-import type { Options } from './paxos/options.ts';
+import { DEFAULTS, leadership, type Options, resolve, survivesLostDisk } from './paxos/options.ts';
 import { Process } from './paxos/process.ts';
 
 export const paxos = protocol<Json, Entry, Options>({
@@ -26,4 +24,5 @@ export const paxos = protocol<Json, Entry, Options>({
   reconfigurable: true,
   survivesLostDisk,
   longestPeriodMs: ({ timeoutMs }) => (timeoutMs === 'auto' ? 300 : timeoutMs[1]),
+  immutableMessages: true,
 });

@@ -2,10 +2,9 @@
 // parallel with replication come from Ongaro's dissertation (§9.6, §6.2, §10.2.1). The state machine is in
 // raft/server.ts; docs/protocols/raft.md lists the differences from the paper.
 
-import { protocol } from '../contract.ts';
-import type { Json } from '../contract.ts';
+import { type Json, protocol } from '../contract.ts';
 import type { DiskEntry } from './raft/messages.ts';
-import { advice, DEFAULTS, election, expected, resolve, timeoutMsOf } from './raft/options.ts';
+import { advice, DEFAULTS, election, expected, readsDiffer, resolve, timeoutMsOf } from './raft/options.ts';
 import type { Options } from './raft/options.ts';
 import { Server } from './raft/server.ts';
 
@@ -16,10 +15,14 @@ export const raft = protocol<Json, DiskEntry, Options>({
   create: (env) => new Server(env),
   resolve,
   expected,
+  readsDiffer,
   election,
   advice,
   longestPeriodMs: (options) => timeoutMsOf(options)[1],
   epochsRiseWithSlot: true,
   survivesLostDisk: true,
   reconfigurable: true,
+  learners: true,
+  transfersLeadership: true,
+  immutableMessages: true,
 });

@@ -5,11 +5,9 @@
 // handler and follower handler. What a processor waits for is a field, and has a timer. The variant `safe` keeps every
 // claim. `literal` is the original algorithm, which can fork. docs/protocols/yasp.md lists the differences.
 
-import { protocol } from '../contract.ts';
-import type { Json } from '../contract.ts';
+import { type Json, protocol } from '../contract.ts';
 import { LiteralMachine } from './yasp/literal/machine.ts';
-import { claims, DEFAULTS, expected, leadership, resolve } from './yasp/options.ts';
-import type { Options } from './yasp/options.ts';
+import { claims, DEFAULTS, expected, leadership, type Options, resolve } from './yasp/options.ts';
 import { SafeMachine } from './yasp/safe/machine.ts';
 import type { Entry } from './yasp/safe/messages.ts';
 
@@ -26,4 +24,5 @@ export const yasp = protocol<Json, Entry, Options>({
   survivesLostDisk: ({ variant }) => variant === 'safe',
   expected,
   advice: () => [{ options: { interval: 0 }, because: 'a leader that stays until it fails' }],
+  immutableMessages: true,
 });

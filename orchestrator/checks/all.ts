@@ -1,6 +1,6 @@
 // The checks of every run, in the order in which verdicts are shown.
 
-import type { Check } from '../kinds.ts';
+import type { Check, LabEvent } from '../kinds.ts';
 import { durability } from './durability.ts';
 import { integrity } from './integrity.ts';
 import { leaderCompleteness } from './leader-completeness.ts';
@@ -9,8 +9,14 @@ import { logMatching } from './log-matching.ts';
 import { monotone } from './monotone.ts';
 import { oneLeaderPerEpoch } from './one-leader-per-epoch.ts';
 import { prefixAgreement } from './prefix-agreement.ts';
+import { redundancy } from './redundancy.ts';
 
 export const CHECKS: readonly Check[] = [prefixAgreement, integrity, durability, oneLeaderPerEpoch, linearizability];
+
+/** Most events are of these types, and none of CHECKS reads them. */
+export function isTraffic({ type }: LabEvent): boolean {
+  return type === 'sent' || type === 'received' || type === 'placed' || type === 'durable';
+}
 
 /** Model steps for one case of a hunt. Ten more cases are worth more than a long search in one. */
 const HUNT_STEPS = 300_000;
@@ -22,4 +28,5 @@ export const HUNT_CHECKS: readonly Check[] = [
   monotone,
   logMatching,
   leaderCompleteness,
+  redundancy,
 ];

@@ -33,7 +33,12 @@ export function operationInWords(op: Operation): string {
     case 'cas':
       return `cas ${op.key} ${op.expect ?? 'nothing'}→${op.value}`;
     case 'reconfigure':
-      return ['reconfigure', ...op.add.map((id) => `+${id}`), ...op.remove.map((id) => `-${id}`)].join(' ');
+      return [
+        'reconfigure',
+        ...op.add.map((id) => `+${id}`),
+        ...op.remove.map((id) => `-${id}`),
+        ...(op.learn ?? []).map((id) => `learner ${id}`),
+      ].join(' ');
   }
 }
 

@@ -10,6 +10,7 @@ import type { CommandId, NodeId, Reconfigure } from '../../node/contract.ts';
 import type { Check, LabEvent, Plan, Verdict } from '../kinds.ts';
 import { membersAfter, membersOf } from '../members.ts';
 import type { Change } from '../members.ts';
+import { Spool, type Swap } from '../spool/spool.ts';
 import { commandInWords, commitWitness, Complaints, counted } from './complaints.ts';
 import type { Committed } from './complaints.ts';
 import { readBack } from './read-back.ts';
@@ -25,9 +26,9 @@ type Acknowledged = { readonly atMs: number; readonly id: CommandId };
 class Durability {
   readonly #complaints = new Complaints();
   readonly #open = new Map<CommandId, true>();
-  readonly #acknowledged = new Map<number, Acknowledged>();
+  readonly #acknowledged: Spool<Acknowledged>;
   /** The first commit of each slot, and before the slot is acknowledged, the commits that differ from it. */
-  readonly #committed = new Map<number, Committed>();
+  readonly #committed: Spool<Committed>;
   readonly #forks = new Map<number, Committed[]>();
   readonly #nodes = new Map<NodeId, Reached>();
   readonly #members: readonly NodeId[];
@@ -35,8 +36,11 @@ class Durability {
   readonly #changes = new Map<CommandId, Reconfigure>();
   readonly #done: Change[] = [];
   #lastSlot = 0;
+  #acknowledgedSlots = 0;
 
-  constructor(plan: Plan) {
+  constructor(plan: Plan, swap: Swap | undefined) {
+    this.#acknowledged = new Spool(swap);
+    this.#committed = new Spool(swap);
     this.#members = membersOf(plan);
   }
 
@@ -79,7 +83,7 @@ class Durability {
       (most, [id, node]) => (node.down || !members.includes(id) ? most : Math.max(most, node.slot)),
       0,
     );
-    const verdict = this.#complaints.verdict(NAME, `${counted(this.#acknowledged.size, 'acknowledged write')} kept`);
+    const verdict = this.#complaints.verdict(NAME, `${counted(this.#acknowledgedSlots, 'acknowledged write')} kept`);
     if (verdict.valid !== true || reached >= this.#lastSlot) return verdict;
     return {
       ...NAME,
@@ -93,7 +97,7 @@ class Durability {
 
   #changed(id: CommandId, slot: number): void {
     const op = this.#changes.get(id);
-    if (op !== undefined) this.#done.push({ slot, add: op.add, remove: op.remove });
+    if (op !== undefined) this.#done.push({ slot, ...op });
   }
 
   #reach(id: NodeId, life: number, slot: number): void {
@@ -118,6 +122,7 @@ class Durability {
 
   #acknowledge(acknowledged: Acknowledged, slot: number): void {
     this.#lastSlot = Math.max(this.#lastSlot, slot);
+    if (this.#acknowledged.get(slot) === undefined) this.#acknowledgedSlots++;
     this.#acknowledged.set(slot, acknowledged);
     const first = this.#committed.get(slot);
     if (first !== undefined) this.#compare(acknowledged, first);
@@ -148,9 +153,9 @@ export const durability: Check = {
   summary: 'an acknowledged write stays at its slot, on every node and across crashes',
   claim: NAME.claim,
   reads: 'clients',
-  begin(plan, model) {
-    if (plan.system !== undefined) return readBack(plan, model);
-    const durability = new Durability(plan);
+  begin(plan, model, swap) {
+    if (plan.system !== undefined) return readBack(plan, model, swap);
+    const durability = new Durability(plan, swap);
     return { observe: (event) => durability.observe(event), finish: () => durability.finish() };
   },
 };

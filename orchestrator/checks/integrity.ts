@@ -3,11 +3,13 @@
 // Each life commits the slots 1, 2, 3 … without gaps. A command whose client was told `fail` is never committed.
 //
 // A put or an append answers the same when it is applied twice. That shows in later reads, which linearizability
-// judges. Memory: one record for each command, and for each node one for each session.
+// judges. It keeps one record for each command, and for each node one for each session.
 
 import type { CommandId, NodeId, Operation } from '../../node/contract.ts';
 import { MAX_SESSIONS, splitId } from '../../node/kv.ts';
 import type { Check, LabEvent } from '../kinds.ts';
+import type { Swap } from '../spool/spool.ts';
+import { ByCommand } from './by-command.ts';
 import { commandInWords, commitWitness, Complaints, counted, sameOperation } from './complaints.ts';
 import type { Committed } from './complaints.ts';
 
@@ -19,18 +21,25 @@ type Life = { life: number; slot: number; readonly sessions: Map<string, { seque
 
 class Integrity {
   readonly complaints = new Complaints();
-  readonly #commands = new Map<CommandId, Record>();
+  readonly #commands: ByCommand<Record>;
   readonly #lives = new Map<NodeId, Life>();
   #commits = 0;
+  /** The number of committed commands whose invocation has not been seen. */
+  #unasked = 0;
+
+  constructor(swap: Swap | undefined) {
+    this.#commands = new ByCommand<Record>(() => ({ asked: null, committed: null, failed: false }), swap);
+  }
 
   invoked(id: CommandId, op: Operation): void {
-    const record = this.#record(id);
+    const record = this.#commands.toChange(id);
+    if (record.asked === null && record.committed !== null) this.#unasked--;
     record.asked = op;
     if (record.committed !== null) this.#compare(record.committed, op);
   }
 
   failed(id: CommandId): void {
-    const record = this.#record(id);
+    const record = this.#commands.toChange(id);
     record.failed = true;
     if (record.committed !== null) this.#failedYetCommitted(record.committed);
   }
@@ -48,10 +57,11 @@ class Integrity {
     life.slot = event.at.slot;
     if (event.command === null) return;
     this.#repeated(event, event.command.id, life);
-    const record = this.#record(event.command.id);
+    const record = this.#commands.get(event.command.id);
     if (record.asked !== null) this.#compare(event, record.asked);
     if (record.committed !== null) return;
-    record.committed = event;
+    this.#commands.toChange(event.command.id).committed = event;
+    if (record.asked === null) this.#unasked++;
     if (record.failed) this.#failedYetCommitted(event);
   }
 
@@ -63,7 +73,8 @@ class Integrity {
   }
 
   finish(): void {
-    for (const { asked, committed } of this.#commands.values()) {
+    if (this.#unasked === 0) return;
+    for (const { asked, committed } of this.#commands.items) {
       if (asked !== null || committed === null) continue;
       this.complaints.add(() => ({
         because:
@@ -76,12 +87,6 @@ class Integrity {
 
   get words(): string {
     return `each of ${counted(this.#commits, 'commit')} was asked for, and repeated ones answered the same`;
-  }
-
-  #record(id: CommandId): Record {
-    let record = this.#commands.get(id);
-    if (record === undefined) this.#commands.set(id, (record = { asked: null, committed: null, failed: false }));
-    return record;
   }
 
   #life(event: Pick<Committed, 'node' | 'life'>): Life {
@@ -135,8 +140,8 @@ export const integrity: Check = {
   summary:
     'every committed command was invoked by a client, answers the same when it is repeated, and slots have no gaps',
   claim: NAME.claim,
-  begin() {
-    const integrity = new Integrity();
+  begin(_plan, _model, swap) {
+    const integrity = new Integrity(swap);
     return {
       observe(event) {
         if (event.type === 'committed') integrity.committed(event);

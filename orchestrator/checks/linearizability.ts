@@ -3,18 +3,21 @@
 // without an answer. Any other call of unknown outcome may have happened at any later time, or never.
 //
 // A search that exceeds its budget is `unknown`, never valid. The commits of the nodes only suggest an order to try
-// first: what clients saw is judged, not what nodes say. Memory: one record for each operation.
+// first: what clients saw is judged, not what nodes say. It keeps one record for each operation.
 
 import type { CommandId, KeyOperation } from '../../node/contract.ts';
 import type { Check, Model, Verdict } from '../kinds.ts';
 import { answerIfDone, type Call } from './calls.ts';
 import { counted, operationInWords } from './complaints.ts';
-import { type Judged, searchPartitions } from './partitions.ts';
+import { type Judged, type Partition, searchPartitions } from './partitions.ts';
+import { SpooledCalls } from './spooled-calls.ts';
 import { type Limits, type Search } from './wgl.ts';
 
 const NAME = { check: 'linearizability', claim: 'linearizability' } as const;
 /** Model steps for one run, which take some seconds at most. */
 const MAX_STEPS = 10_000_000;
+/** Even a history that needs no turning back takes some steps for each call, so a longer one gets more. */
+const CALLS_PER_BUDGET = 2_000_000;
 /** The most stuck calls that a verdict lists. */
 const MAX_SHOWN = 6;
 /** The most characters of a state or an answer in a verdict. */
@@ -24,7 +27,7 @@ type Invoked = { readonly op: KeyOperation; readonly from: number; slot: number 
 
 /** Searches complete partitions for a legal order. */
 export function judgeCalls(
-  partitions: ReadonlyMap<string, readonly Call[]>,
+  partitions: ReadonlyMap<string, Partition>,
   // oxlint-disable-next-line typescript/no-explicit-any -- any workload's model
   model: Model<any>,
   limits: Limits = { maxSteps: MAX_STEPS },
@@ -96,16 +99,10 @@ export function linearizabilityWithin(limits: Limits): Check {
     summary: 'some order of the operations explains what every client was answered, key by key',
     claim: NAME.claim,
     reads: 'clients',
-    begin(_plan, model) {
+    begin(_plan, model, swap) {
       const open = new Map<CommandId, Invoked>();
-      const partitions = new Map<string, Call[]>();
+      const calls = new SpooledCalls(({ op }) => model.partition(op), swap);
       let clientEvents = 0;
-      const keep = (call: Call) => {
-        const key = model.partition(call.op);
-        const calls = partitions.get(key);
-        if (calls === undefined) partitions.set(key, [call]);
-        else calls.push(call);
-      };
       return {
         observe(event) {
           if (event.type === 'invoke')
@@ -120,7 +117,7 @@ export function linearizabilityWithin(limits: Limits): Check {
             open.delete(id);
             // A read outside the log was evaluated after the command at its position.
             if (reply.outcome === 'ok')
-              keep({
+              calls.add({
                 id,
                 op: invoked.op,
                 value: reply.value,
@@ -132,8 +129,9 @@ export function linearizabilityWithin(limits: Limits): Check {
         },
         finish() {
           for (const [id, invoked] of open)
-            if (invoked.op.type !== 'get') keep({ id, ...invoked, to: Infinity, value: answerIfDone(invoked.op) });
-          return judgeCalls(partitions, model, limits);
+            if (invoked.op.type !== 'get') calls.add({ id, ...invoked, to: Infinity, value: answerIfDone(invoked.op) });
+          const maxSteps = limits.maxSteps * Math.max(1, Math.ceil(calls.length / CALLS_PER_BUDGET));
+          return judgeCalls(calls.partitions(), model, { ...limits, maxSteps });
         },
       };
     },

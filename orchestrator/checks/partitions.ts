@@ -14,11 +14,14 @@ export type Judged<C extends Call = Call> = {
   readonly culprit: { readonly key: string; readonly calls: readonly C[]; readonly search: Search } | null;
 };
 
+/** The calls of one key, such as an array. */
+export type Partition<C extends Call = Call> = { readonly length: number; values(): Iterable<C> };
+
 const FIRST_STEPS = 100_000;
 
 /** limits: for all keys together. */
 export function searchPartitions<C extends Call>(
-  partitions: ReadonlyMap<string, readonly C[]>,
+  partitions: ReadonlyMap<string, Partition<C>>,
   // oxlint-disable-next-line typescript/no-explicit-any -- any workload's model
   model: Model<any>,
   limits: Limits,
@@ -30,14 +33,15 @@ export function searchPartitions<C extends Call>(
   for (const share of [FIRST_STEPS, Infinity]) {
     const left: typeof waiting = [];
     undecided = null;
-    for (const [key, calls] of waiting) {
+    for (const [key, partition] of waiting) {
+      const calls = [...partition.values()];
       const search = searchOrder(calls, model, { ...limits, maxSteps: Math.min(share, limits.maxSteps - steps) });
       steps += search.steps;
       if (search.linearizable === false)
         return { linearizable: false, operations, keys: partitions.size, steps, culprit: { key, calls, search } };
       if (search.linearizable === true) continue;
       undecided ??= { key, calls, search };
-      left.push([key, calls]);
+      left.push([key, partition]);
     }
     waiting = left;
   }

@@ -1,10 +1,11 @@
 // Prefix agreement: no two nodes, and no two lives of one node, ever commit different things at a slot. It compares the
 // command (id and operation), the epoch of the position, the answer of the state machine, and what a client was told
-// for that position. Memory: the first commit event of each slot. The order of events does not matter.
+// for that position. It keeps the first commit event of each slot. The order of events does not matter.
 
 import type { CommandId } from '../../node/contract.ts';
 import type { Reply } from '../../node/ports.ts';
 import type { Check } from '../kinds.ts';
+import { Spool } from '../spool/spool.ts';
 import { commandInWords, commitWitness, Complaints, counted, sameCommand } from './complaints.ts';
 import type { Committed } from './complaints.ts';
 
@@ -21,8 +22,9 @@ export const prefixAgreement: Check = {
   name: NAME.check,
   summary: 'every node and every life commits the same command, epoch and value at each slot',
   claim: NAME.claim,
-  begin() {
-    const chosen = new Map<number, Committed>();
+  begin(_plan, _model, swap) {
+    const chosen = new Spool<Committed>(swap);
+    let slots = 0;
     const early = new Map<CommandId, Answer>();
     const complaints = new Complaints();
     const compare = (first: Committed, { atMs, id, reply }: Answer) => {
@@ -36,6 +38,7 @@ export const prefixAgreement: Check = {
       }));
     };
     const choose = (event: Committed) => {
+      slots++;
       chosen.set(event.at.slot, event);
       const answer = early.get(event.command?.id ?? '');
       if (answer?.reply.at.slot !== event.at.slot) return;
@@ -60,7 +63,7 @@ export const prefixAgreement: Check = {
           if (early.size > MAX_EARLY) early.delete(early.keys().next().value ?? '');
         }
       },
-      finish: () => complaints.verdict(NAME, `all nodes agree on ${counted(chosen.size, 'slot')}`),
+      finish: () => complaints.verdict(NAME, `all nodes agree on ${counted(slots, 'slot')}`),
     };
   },
 };

@@ -8,9 +8,9 @@ import { linearizability } from './linearizability.ts';
 
 const NAME = { check: 'durability', claim: 'durability' } as const;
 
-export function readBack(...[plan, model]: Parameters<Check['begin']>): ReturnType<Check['begin']> {
-  const before = linearizability.begin(plan, model);
-  const all = linearizability.begin(plan, model);
+export function readBack(...given: Parameters<Check['begin']>): ReturnType<Check['begin']> {
+  const before = linearizability.begin(...given);
+  const all = linearizability.begin(...given);
   let began = false;
   let asked = 0;
   let answered = 0;

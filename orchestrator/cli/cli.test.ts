@@ -56,7 +56,7 @@ test.each([
   [['rn'], "unknown command 'rn'", 'did you mean run?'],
   [['run', 'stick', '--nods', '3'], "unknown option '--nods'", 'did you mean --nodes?'],
   [['run', 'stck'], 'unknown protocol, system or file "stck"', 'did you mean stick?'],
-  [['run', 'mine'], 'mine cannot be read (EISDIR)', 'the path of an experiment file'],
+  [['run', 'mine'], 'mine/slow.yaml:1:1: the file is empty', 'at least a name and protocols'],
   [['run', 'stick', '--on', 'loca'], 'unknown runner "loca"', 'did you mean local?'],
   [['run', 'stick', '--on', 'sim,sim'], 'the runner sim is given twice', '--repeat'],
   [

@@ -53,7 +53,8 @@ function installedNode() {
 
 const main = mainModule();
 const node = pinnedNode() ?? installedNode();
-const child = spawn(node, [main, ...process.argv.slice(2)], { stdio: 'inherit' });
+// With the default, new values alone take 150 MB more, and nothing is quicker.
+const child = spawn(node, ['--max-semi-space-size=16', main, ...process.argv.slice(2)], { stdio: 'inherit' });
 // Ctrl-C in a terminal reaches the lab directly. Signals to this process alone are passed on.
 process.on('SIGINT', () => undefined);
 for (const signal of ['SIGTERM', 'SIGHUP']) process.on(signal, () => child.kill(signal));

@@ -18,6 +18,7 @@ import type { Difference } from '../sinks/run-files/differences.ts';
 import type { Candidate, Chosen } from '../studies/advice/candidates.ts';
 import type { Measured } from '../studies/advice/confirmed.ts';
 import type { Wish } from '../studies/advice/wish.ts';
+import type { Calibration } from '../studies/calibration.ts';
 import type { Row } from '../studies/compare/rank-rows.ts';
 import type { GateReport } from '../studies/gate/pairs-report.ts';
 import type { Judged, PairOfRuns, PairsVerdict } from '../studies/gate/pairs.ts';
@@ -41,6 +42,7 @@ import type { ProtocolDocuments } from './protocol/protocol-documents.ts';
 export type JsonDocuments = ProtocolDocuments & {
   readonly advise: AdviseDocument;
   readonly append: SubmittedDocument;
+  readonly calibrate: CalibrateDocument;
   readonly cas: SubmittedDocument;
   readonly check: CheckDocument;
   readonly clean: CleanDocument;
@@ -61,6 +63,7 @@ export type JsonDocuments = ProtocolDocuments & {
   readonly 'image build': NodeImage;
   readonly list: ListDocument;
   readonly new: NewDocument;
+  readonly plot: PlotDocument;
   readonly put: SubmittedDocument;
   readonly replay: ReplayDocument;
   readonly reproduce: ReproduceDocument;
@@ -185,6 +188,13 @@ type ComparedRuns = {
   /** Their folders. */
   readonly runs: readonly string[];
 };
+
+/** One calibration for each protocol, or none if a run violated a claim. */
+type CalibrateDocument = { readonly calibrations: readonly Calibration[] };
+
+/** The paths of the files that were written; `figures` are the CSV files. */
+type PlotDocument = { readonly pictures: readonly Picture[]; readonly figures: readonly string[] };
+export type Picture = { readonly name: string; readonly path: string; readonly specification: string };
 
 /** The result of each scene of the conformance suite. */
 type ConformDocument = { readonly conforms: boolean; readonly rows: readonly SceneRow[] };
@@ -322,8 +332,8 @@ type ReproducedRow = Omit<Reproduced, 'estimate'> & {
     | null;
 };
 
-/** The results of an experiment, or those of its search. */
-type RunDocument = RunsDocument | SearchDocument;
+/** The results of an experiment, those of its search, or those of all experiments of a folder. */
+type RunDocument = RunsDocument | SearchDocument | SetDocument;
 type RunsDocument = {
   readonly experiment: string;
   /** Each run with its figures. */
@@ -332,6 +342,13 @@ type RunsDocument = {
   readonly groups: readonly GroupFigures[];
   /** How far every two runners agree. */
   readonly agreements: readonly Agreement[];
+};
+/** Of a folder, in the order of its files. */
+type SetDocument = {
+  readonly folder: string;
+  readonly experiments: readonly RunsDocument[];
+  /** What the runner or the protocol cannot do. */
+  readonly leftOut: readonly { readonly experiment: string; readonly protocol: string; readonly because: string }[];
 };
 /** Of an experiment with a search: where its targets hold. */
 type SearchDocument = {

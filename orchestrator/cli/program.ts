@@ -4,6 +4,7 @@ import type { Command } from 'commander';
 import { PROTOCOL_NAMES } from '../../node/registry.ts';
 import { labVersion } from '../runners/results/environment.ts';
 import { addAdvise } from './advise/advise-flags.ts';
+import { addCalibrate } from './calibrate/calibrate-flags.ts';
 import { addCheck } from './check/check-flags.ts';
 import { addClean } from './clean/clean-flags.ts';
 import { addCluster } from './cluster/cluster-flags.ts';
@@ -18,7 +19,9 @@ import { addHunt } from './hunt/hunt-flags.ts';
 import { addImage } from './image/image-flags.ts';
 import { addList } from './list/list-flags.ts';
 import { addNew } from './new/new-flags.ts';
+import { addPlot } from './plot/plot-flags.ts';
 import { addProtocol } from './protocol/protocol-flags.ts';
+import { addReceipt } from './protocol/receipt-flags.ts';
 import { addReplay } from './replay/replay-flags.ts';
 import { addReport } from './report/report-flags.ts';
 import { addReproduce } from './reproduce/reproduce-flags.ts';
@@ -35,8 +38,8 @@ const GROUPS: { readonly [heading: string]: readonly AddCommand[] } = {
   'Run and compare': [addRun, addCompare, addAdvise, addReproduce, addGate],
   'Look for errors': [addHunt, addExplore, addConform, addCheck],
   'Try a live cluster': [addCluster, addControls],
-  'Read results': [addReport, addTrace, addReplay, addVerify],
-  'Networks and machine': [addWan, addDoctor, addImage, addUpAndDown, addClean],
+  'Read results': [addReport, addPlot, addTrace, addReplay, addVerify, addReceipt],
+  'Networks and machine': [addWan, addDoctor, addCalibrate, addImage, addUpAndDown, addClean],
   'Plug-ins and files': [addList, addNew, addSchema, addProtocol, addCompletion],
 };
 

@@ -11,7 +11,7 @@ import type { AnyProtocol, Json } from '../../node/contract.ts';
 import { BUILTINS } from '../builtins.ts';
 import { HUNT_CHECKS } from '../checks/all.ts';
 import { ERROR_CODES, EXIT, EXIT_MEANINGS } from '../errors.ts';
-import { experimentJsonSchema, type JsonSchema } from '../experiment/json-schema.ts';
+import { experimentJsonSchema, schemaOf, type JsonSchema } from '../experiment/json-schema.ts';
 import { experimentSchema, loadSchema } from '../experiment/schema.ts';
 import { METRICS } from '../metrics/names.ts';
 import { PACKAGE_ROOT } from '../runners/package-files.ts';
@@ -219,29 +219,22 @@ function faultsPage(schema: JsonSchema): string {
   return `# Faults\n
 In an experiment: \`faults: [{ at: 10s, name: argument, option: value }]\`; on the command line:
 \`--fault name:argument@10s,option=value\`. [Faults](../faults.md) groups them by what fails.\n
-A node is named by its id (\`n1\`), its region, or as \`leader\`, \`any-follower\`, \`any\`, \`all\` or \`spare\`
-(the next node that waits to join). It is chosen once for each fault, so the node that restarts is the one that
-crashed. A run in which a fault finds none, such as the leader while there is none, is invalid as a measurement.\n
+A node is named by its id (\`n1\`), its region, or as \`leader\`, \`any-follower\`, \`any\`, \`all\`, \`spare\`
+(the next node that waits to join) or \`learner\` (the first one without a vote). It is chosen once for each fault, so
+the node that restarts is the one that crashed. A run in which a fault finds none, such as the leader while there is
+none, is invalid as a measurement.\n
 Each repetition shifts all its faults by the same random time below 1 s, so that they do not always hit the same
 phase of a round or heartbeat. \`phase: fixed\` turns this off.\n${sections.join('')}`;
 }
 
-function workloadsPage(schema: JsonSchema): string {
-  const load = Object.fromEntries(propertiesOf(schema))['load'] ?? {};
+function workloadsPage(): string {
   const sections = BUILTINS.workloads.map(({ name, summary, params }) => {
-    const keys = keysOf(params);
-    return `\n## ${name}\n\n${summary}.\n${
-      keys.length === 0
-        ? ''
-        : `\n${fieldTable(
-            fieldsOf(load).filter(({ path }) => keys.includes(path)),
-            defaultsOf(params),
-          )}`
-    }`;
+    return `\n## ${name}\n\n${summary}.\n\n${fieldTable(fieldsOf(schemaOf(params)), defaultsOf(params))}`;
   });
   return `# Workloads\n
 In an experiment: \`load: { workload: name, key: value }\`. [Load](../load.md) explains the other keys of \`load\`.
-Each workload brings the sequential model that the linearizability check uses.\n${sections.join('')}`;
+Each workload brings the sequential model that the linearizability check uses.
+[The evaluation of a paper](../papers.md#workloads) explains sizes, distributions and mixes.\n${sections.join('')}`;
 }
 
 function metricsPage(): string {
@@ -339,7 +332,7 @@ export function referencePages(): { readonly [file: string]: string } {
     'experiment.md': experimentPage(schema),
     'protocols.md': protocolsPage(),
     'faults.md': faultsPage(schema),
-    'workloads.md': workloadsPage(schema),
+    'workloads.md': workloadsPage(),
     'metrics.md': metricsPage(),
     'networks.md': networksPage(),
     'systems.md': systemsPage(),

@@ -1,6 +1,7 @@
 // Runs one command line of the lab, and prints what goes wrong. Tests call it in their own process.
 
 import { EXIT } from '../errors.ts';
+import { closeAll } from '../runners/at-end.ts';
 import { createProgram } from './program.ts';
 import { runWords } from './shared/command-line.ts';
 import { reportFailure } from './shared/failure.ts';
@@ -19,5 +20,7 @@ export async function runCommandLine(argv: readonly string[], stop: { readonly r
     return code;
   } catch (error) {
     return reportFailure(error);
+  } finally {
+    await closeAll();
   }
 }

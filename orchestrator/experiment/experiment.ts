@@ -15,9 +15,11 @@ import type { Path } from './document.ts';
 import { thresholdOf } from './figure-values.ts';
 import { NO_FILES } from './files.ts';
 import type { ReadFile } from './files.ts';
+import { withPhases } from './phases.ts';
+import { plotsOf } from './plots.ts';
 import { checkConditions, predictionsOf } from './predictions.ts';
 import type { Prediction } from './predictions.ts';
-import { EXPERIMENT_SHAPE, experimentSchema, LOAD_SHAPE, loadSchema, NAME } from './schema.ts';
+import { EXPERIMENT_SHAPE, experimentSchema, LOAD_SHAPE, loadSchema, NAME, YIELDING_LOAD_KEYS } from './schema.ts';
 import type { ExperimentShape, LoadShape } from './schema.ts';
 import { searchOf } from './search.ts';
 import type { Search } from './search.ts';
@@ -42,8 +44,9 @@ export type FaultChoice = {
 
 export type Settings = Omit<
   ExperimentShape,
-  'protocols' | 'load' | 'faults' | 'expect' | 'predicted' | 'sweep' | 'search'
+  'protocols' | 'load' | 'faults' | 'expect' | 'predicted' | 'sweep' | 'search' | 'plots'
 > & {
+  readonly plots: Plan['plots'];
   readonly protocols: readonly Choice[];
   readonly load: LoadShape & { readonly params: Json };
   readonly faults: readonly FaultChoice[];
@@ -171,7 +174,10 @@ function loadOf(
   given: { readonly [key: string]: unknown },
   registry: Registry,
 ): Settings['load'] {
-  const own = Object.fromEntries(Object.entries(given).filter(([key]) => Object.hasOwn(LOAD_SHAPE, key)));
+  const taken = registry.workloads.flatMap(({ name, params }) => (name === given['workload'] ? keysOf(params) : []));
+  const isOwn = (key: string) =>
+    Object.hasOwn(LOAD_SHAPE, key) && !(YIELDING_LOAD_KEYS.includes(key) && taken.includes(key));
+  const own = Object.fromEntries(Object.entries(given).filter(([key]) => isOwn(key)));
   const load = loadSchema.safeParse(own, { error: (issue) => explain(issue) });
   if (!load.success) failWith(document, load.error, (path) => ['load', ...path]);
   const known = registry.workloads.map(({ name }) => name);
@@ -183,7 +189,7 @@ function loadOf(
       `unknown workload ${shown(load.data.workload)}`,
       didYouMean(load.data.workload, known),
     );
-  const rest = Object.fromEntries(Object.entries(given).filter(([key]) => !Object.hasOwn(LOAD_SHAPE, key)));
+  const rest = Object.fromEntries(Object.entries(given).filter(([key]) => !isOwn(key)));
   const names = [...Object.keys(LOAD_SHAPE), ...keysOf(workload.params)];
   const params = workload.params.safeParse(rest, { error: (issue) => explain(issue, names) });
   if (!params.success) failWith(document, params.error, (path) => ['load', ...path]);
@@ -245,11 +251,12 @@ function settingsOf(document: ExperimentDocument, sources: Sources): Settings {
   }
   const parsed = experimentSchema.safeParse(document.data, { error: (issue) => explain(issue) });
   if (!parsed.success) failWith(document, parsed.error, (path) => path);
-  const { protocols, load, faults, expect, predicted, sweep: _sweep, search: _search, ...rest } = parsed.data;
+  const { protocols, load, faults, expect, predicted, plots, sweep: _sweep, search: _search, ...rest } = parsed.data;
   const choices = choicesOf(document, protocols, sources);
   return {
     ...rest,
     protocols: choices,
+    plots: plots === undefined ? undefined : plotsOf(document, plots, parsed.data),
     load: loadOf(document, load, registry),
     faults: faults.map((fault, index) => faultOf(document, fault, index, registry)),
     thresholds: Object.entries(expect).map(([metric, value]) => thresholdOf(document, metric, value)),
@@ -261,7 +268,7 @@ function settingsOf(document: ExperimentDocument, sources: Sources): Settings {
   };
 }
 
-const UNSWEPT = ['name', 'protocols', 'predicted', 'sweep', 'search'];
+const UNSWEPT = ['name', 'protocols', 'predicted', 'sweep', 'search', 'plots'];
 
 function sweepOf(document: ExperimentDocument): readonly (readonly [string, readonly unknown[]])[] {
   const sweep: unknown = isMapping(document.data) ? document.data['sweep'] : undefined;
@@ -335,7 +342,8 @@ function variantsOf(base: ExperimentDocument, sources: Sources): readonly Varian
     );
   }
   const suffixes = combinations.map(({ values }) => suffixOf(values));
-  return combinations.map(({ document, values }, index) => {
+  return combinations.map(({ document: written, values }, index) => {
+    const document = withPhases(written, sources.registry.faults);
     const suffix = suffixes[index] ?? '';
     const taken = suffixes.indexOf(suffix) < index;
     return {

@@ -3,7 +3,6 @@
 // or a heartbeat.
 
 import type { LinkMatrix } from '../../netem/link.ts';
-import type { Leadership } from '../../node/contract.ts';
 import { randomStream } from '../../node/kit/random.ts';
 import { LabError } from '../errors.ts';
 import { warningsOfLostDisks } from '../faults/forgotten-votes.ts';
@@ -17,6 +16,7 @@ import type { SystemSpec } from '../systems/spec.ts';
 import { fail } from './document.ts';
 import type { ExperimentDocument, Path } from './document.ts';
 import type { FaultChoice } from './experiment.ts';
+import type { ResolvedOptions } from './protocol-options.ts';
 
 /** The longest shift of a repetition. */
 const PHASE_MS = 1000;
@@ -36,11 +36,11 @@ export type FaultContext = {
 };
 
 /** The protocol that will meet the faults. */
-export type ProtocolTraits = {
+export type ProtocolTraits = Pick<
+  ResolvedOptions,
+  'leadership' | 'reconfigurable' | 'survivesLostDisk' | 'transfersLeadership' | 'learners'
+> & {
   readonly label: string;
-  readonly leadership: Leadership;
-  readonly reconfigurable: boolean;
-  readonly survivesLostDisk: boolean;
   /** A system of others, which only some faults strike. */
   readonly system: SystemSpec | undefined;
   /** Whether its links are shaped. */
@@ -56,6 +56,7 @@ function checkSelectors(action: Action, path: Path, context: FaultContext, proto
     'any',
     'all',
     'spare',
+    'learner',
   ];
   for (const selector of selectorsOf(action)) {
     const word = typeof selector === 'string' ? selector : selector.region;
@@ -105,7 +106,10 @@ function checkSpares(entries: Plan['schedule'], { nodes, document }: FaultContex
     const member =
       action.type === 'reconfigure'
         ? action.add.find(
-            (selector) => selector !== 'spare' && !nodes.some(({ id, joining }) => id === selector && joining === true),
+            (selector) =>
+              selector !== 'spare' &&
+              selector !== 'learner' &&
+              !nodes.some(({ id, joining }) => id === selector && joining === true),
           )
         : undefined;
     if (member !== undefined)
@@ -170,6 +174,15 @@ function checkAction(action: Action, name: string, path: Path, context: FaultCon
       'leave the fault out, or choose protocols that are reconfigurable',
     );
   }
+  if (action.type === 'reconfigure' && action.learn !== undefined && !protocol.learners)
+    fail(document, path, `${protocol.label} has no learners`, 'leave learner out, or choose protocols that have them');
+  if (action.type === 'transfer' && !protocol.transfersLeadership)
+    fail(
+      document,
+      path,
+      `${protocol.label} cannot hand its leadership over`,
+      'leave the fault out, or choose protocols that can; isolate-leader and pause force a change',
+    );
   if (action.type === 'load' && !context.openLoop)
     fail(
       document,

@@ -25,11 +25,11 @@ export function readFigure(unit: Figure['unit'], text: string): Quantity<number>
     : { problem: `${shown(text)} is not a number`, remedy: 'this figure has no unit: write a number alone' };
 }
 
-/** An entry of `expect`: `commit.p99: below 500ms`. */
+/** An entry of `expect`: `commit.p99: below 500ms`, or `leaderChanges: below 2 or none`. */
 export function thresholdOf(document: ExperimentDocument, metric: string, value: unknown): Threshold {
   const path = ['expect', metric];
   checkFigure(document, path, metric);
-  const parts = typeof value === 'string' ? /^(below|above)\s+(\S.*)$/.exec(value.trim()) : null;
+  const parts = typeof value === 'string' ? /^(below|above)\s+(\S.*?)(\s+or none)?$/.exec(value.trim()) : null;
   if (parts === null)
     fail(
       document,
@@ -37,8 +37,9 @@ export function thresholdOf(document: ExperimentDocument, metric: string, value:
       `${shown(value)} is not a threshold`,
       'write below or above and a value, such as below 2500ms',
     );
-  const [, side = '', text = ''] = parts;
-  return readThreshold(document, path, metric, side === 'below' ? 'below' : 'above', text);
+  const [, side = '', text = '', orNone] = parts;
+  const threshold = readThreshold(document, path, metric, side === 'below' ? 'below' : 'above', text);
+  return orNone === undefined ? threshold : { ...threshold, orNone: true };
 }
 
 function checkFigure(document: ExperimentDocument, path: Path, metric: string): Figure['unit'] {

@@ -8,6 +8,7 @@ import type { Json } from '../../node/contract.ts';
 import type { Registry } from '../builtins.ts';
 import { METRICS } from '../metrics/names.ts';
 import { bitrate, bytes, duration, offset, offsetRange, percent, positiveDuration, ppm, ppmRange } from '../units.ts';
+import { sizesSchema } from '../workloads/values.ts';
 import { ELECTED } from './first-leader.ts';
 import { VIOLATIONS } from './predictions.ts';
 import { experimentSchema, loadSchema } from './schema.ts';
@@ -29,7 +30,8 @@ const RATE: Quantity = {
 };
 const RANGE = '(±|\\+-|\\+/-)?\\s*';
 
-const quantities = z.registry<Quantity>();
+const quantities = z.registry<Partial<Quantity>>();
+quantities.add(sizesSchema, { description: '128B, a range such as 64B..1KiB, or a list of { size, weight }' });
 quantities.add(duration, DURATION);
 quantities.add(positiveDuration, DURATION);
 quantities.add(offset, {
@@ -93,8 +95,16 @@ const KEYS: { readonly [path: string]: string } = {
     'a larger offset is stepped away: by ntpd after stepout, by chrony in its first three updates; absent: 128ms ' +
     '(ntpd), 1s (chrony)',
   'clocks.ntp.stepout': 'how long ntpd ignores offsets above step; absent: 300s',
-  disk: 'what a durable write costs',
+  disk: 'what a durable write costs, and how long logs become',
   'disk.fsync': 'at least so long; real: as the machine does it (1ms in the simulator)',
+  'disk.compactAfter':
+    'a node compacts its log once that has grown by so much, and by half, since the last time; absent: 1MiB',
+  cpu: 'what messages cost a simulated node, which handles one after the other (lab calibrate); absent: nothing',
+  'cpu.message': 'for each one that it sends or receives, also of clients',
+  'cpu.kilobyte': 'for each 1,000 bytes of them',
+  phases:
+    'parts of the measure window with figures of their own: { name: node lost, for: 10s, faults: [{ crash: n2 }] }',
+  plots: 'what lab plot draws: { kind: cdf, where: { load.rate: 100/s } }; absent: every kind that fits',
   limits: 'of the container of each node (docker), so that nodes are comparable; absent: all processors, 1GiB, 256',
   'limits.cpus': 'processors, such as 0.5; null: all there are',
   'limits.memory': 'what needs more is ended',
@@ -117,6 +127,9 @@ const KEYS: { readonly [path: string]: string } = {
   'load.breaker': 'a client leaves a node alone after so many failures in a row; null: never',
   'load.batch': 'commands due within a millisecond for one node, in one request; only in the open loop',
   'load.maxSessions': 'sessions that the open loop opens at most',
+  'load.path':
+    'how clients reach real nodes: udp costs a fraction of the processor time; systems keep their own client',
+  'load.generators': 'processes that share the load; absent: two for a high load where a core is free, else one',
   run: 'how long, and how often',
   'run.warmup': 'before the measure window',
   'run.measure': 'the measure window',

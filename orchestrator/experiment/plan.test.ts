@@ -166,6 +166,7 @@ describe('links', () => {
     );
     expect(told.facts).toEqual({
       members: ['n1', 'n2', 'n3'],
+      regions: { n1: 'lan', n2: 'lan', n3: 'lan' },
       leader: 'n2',
       clockErrorMs: 4,
       fsyncMs: 1,

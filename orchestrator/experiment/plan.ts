@@ -1,12 +1,13 @@
 // Makes the plans of an experiment: one for each protocol, combination of its sweep and repetition. All randomness is
 // fixed here or follows from the seed of the plan, and whatever cannot run is refused before anything starts. Plans for
-// two runners differ only in runner, shaper and fsyncMs.
+// two runners differ only in runner, shaper, fsyncMs and cpu.
 
 import { sourceOf } from '../../netem/profiles.ts';
 import { randomStream } from '../../node/kit/random.ts';
 import type { Registry } from '../builtins.ts';
 import type { Action, Plan } from '../kinds.ts';
 import { peakFactor } from '../load/arrivals.ts';
+import { usesAutocannon } from '../load/generators.ts';
 import type { Loop } from '../load/loop.ts';
 import { membersOf } from '../members.ts';
 import { isCarried } from '../systems/client-spec.ts';
@@ -17,6 +18,7 @@ import type { Environment } from './environment.ts';
 import type { Choice, Experiment, Settings, Variant } from './experiment.ts';
 import { scheduleOf } from './fault-schedule.ts';
 import { drawLeader, ELECTED } from './first-leader.ts';
+import { windowsOf } from './phases.ts';
 import { predictionsFor } from './predictions.ts';
 import { resolveOptions, SIMULATED_FSYNC_MS } from './protocol-options.ts';
 import type { ResolvedOptions } from './protocol-options.ts';
@@ -87,18 +89,37 @@ function loadOf({ settings: { load }, clients }: Environment, peak: number): Pla
     breaker: load.breaker === null ? null : { failures: load.breaker.failures, openMs: load.breaker.open },
     batch: load.batch,
     maxSessions: load.maxSessions ?? Math.min(MAX_SESSIONS, Math.max(enough, connections)),
+    ...(load.path === 'udp' ? { path: load.path } : {}),
+    ...(load.generators === undefined ? {} : { generators: load.generators }),
   };
 }
 
 /** A system does not know the ids of commands, so a command that may have happened is not sent again. */
-function loadOfSystem(load: Plan['load']): Plan['load'] {
+function loadOfSystem({ path: _path, ...load }: Plan['load']): Plan['load'] {
   return { ...load, atFollower: 'forward', retryMs: load.timeoutMs, batch: 1 };
+}
+
+function warningsOfLoad(load: Plan['load'], choice: Choice): readonly string[] {
+  return (load.generators ?? 1) > 1 && usesAutocannon({ ...choice, load })
+    ? ['load.generators: the closed loop over HTTP has one; with load.path: udp it can have more']
+    : [];
 }
 
 function limitsOf({ limits }: Settings): Pick<Plan, 'limits'> {
   if (limits === undefined) return {};
   const { cpus, memory: memoryBytes, pids, disk } = limits;
   return { limits: { cpus, memoryBytes, pids, ...(disk === undefined ? {} : { diskBytes: disk }) } };
+}
+
+function evaluationOf(
+  { cpu, phases = [], plots, run }: Settings,
+  simulated: boolean,
+): Pick<Plan, 'cpu' | 'phases' | 'plots'> {
+  return {
+    ...(cpu === undefined || !simulated ? {} : { cpu: { messageMs: cpu.message, kilobyteMs: cpu.kilobyte } }),
+    ...(phases.length === 0 ? {} : { phases: windowsOf(phases, run.warmup) }),
+    ...(plots === undefined ? {} : { plots }),
+  };
 }
 
 function warningsOfLimits({ limits }: Settings, { runner, supports }: PlanRequest): readonly string[] {
@@ -142,7 +163,7 @@ function isShapedFor(system: Choice['system'], { runner, shaper }: PlanRequest):
 
 function faultsOf(
   { label, system }: Choice,
-  { leadership, reconfigurable, survivesLostDisk }: ResolvedOptions,
+  resolved: ResolvedOptions,
   { settings, nodes, links, document }: Environment,
   { seed, request }: Run,
   { faults }: Registry,
@@ -161,8 +182,7 @@ function faultsOf(
     document,
   };
   const isShaped = isShapedFor(system, request);
-  const traits = { label, leadership, reconfigurable, survivesLostDisk, system, isShaped };
-  return scheduleOf(settings.faults, context, traits, seed);
+  return scheduleOf(settings.faults, context, { ...resolved, label, system, isShaped }, seed);
 }
 
 function planOf(
@@ -203,13 +223,16 @@ function planOf(
     })),
     leader: resolved.leader,
     ...(resolved.leaderDrawn === undefined ? {} : { leaderDrawn: resolved.leaderDrawn }),
+    ...(resolved.readsDiffer ? { readsDiffer: true } : {}),
     links,
     ...(linkSchedule === undefined ? {} : { linkSchedule }),
     network: { profile: profile.name, source: sourceOf(profile) },
     maxMessageBytes: settings.network.message,
     frameBytes: settings.network.frame,
     fsyncMs: simulated && settings.disk.fsync === 'real' ? SIMULATED_FSYNC_MS : settings.disk.fsync,
+    ...(settings.disk.compactAfter === undefined ? {} : { compactAfterBytes: settings.disk.compactAfter }),
     ...limitsOf(settings),
+    ...evaluationOf(settings, simulated),
     load: system === undefined ? load : loadOfSystem(load),
     warmupMs: settings.run.warmup,
     measureMs: settings.run.measure,
@@ -223,6 +246,7 @@ function planOf(
       ...environment.remarks,
       ...warningsOfLimits(settings, request),
       ...(isShapedFor(system, request) ? [] : [UNDELAYED]),
+      ...warningsOfLoad(load, choice),
       ...resolved.warnings,
       ...warnings,
     ],

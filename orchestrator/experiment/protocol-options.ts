@@ -2,7 +2,13 @@
 // its place in the file.
 
 import type { Facts, Json, Leadership, NodeId, Problem } from '../../node/contract.ts';
-import { changesMembers, mergeOptions, survivesLostDisk } from '../../node/options.ts';
+import {
+  changesMembers,
+  mergeOptions,
+  readsDiffer,
+  survivesLostDisk,
+  transfersLeadership,
+} from '../../node/options.ts';
 import { subjectOf } from '../builtins.ts';
 import { didYouMean } from '../format/suggest.ts';
 import { membersOf } from '../members.ts';
@@ -34,6 +40,7 @@ function clockErrorMs({ clocks, run }: Settings, settleMs: number): number {
 function factsOf({ settings, nodes, links, settleMs }: Environment): Facts {
   return {
     members: membersOf({ nodes }),
+    regions: Object.fromEntries(nodes.map(({ id, region }) => [id, region])),
     leader: null,
     oneWayMs: oneWaysOf(links),
     clockErrorMs: clockErrorMs(settings, settleMs),
@@ -51,6 +58,9 @@ export type ResolvedOptions = {
   readonly leadership: Leadership;
   readonly reconfigurable: boolean;
   readonly survivesLostDisk: boolean;
+  readonly transfersLeadership: boolean;
+  readonly learners: boolean;
+  readonly readsDiffer: boolean;
   readonly warnings: readonly string[];
 };
 
@@ -131,6 +141,9 @@ export function resolveOptions(
     leadership,
     reconfigurable,
     survivesLostDisk: survivesLostDisk(protocol, options),
+    transfersLeadership: transfersLeadership(protocol, options),
+    learners: protocol.learners ?? false,
+    readsDiffer: readsDiffer(protocol, options),
     warnings,
   };
   if (drawn === null || initial !== 'stable' || leadership !== 'stable') return resolved;

@@ -14,6 +14,8 @@ import {
   shown,
 } from '../units.ts';
 import { LINK_SHAPE, scheduleEntry } from './link-shapes.ts';
+import { phasesSchema } from './phases.ts';
+import { plotsSchema } from './plots.ts';
 import { searchSection } from './search.ts';
 import { section } from './sections.ts';
 
@@ -146,7 +148,12 @@ export const LOAD_SHAPE = {
   /** Commands for one node that are due within a millisecond share a request. Only in the open loop. */
   batch: z.int().min(1).max(1_000).default(1),
   maxSessions: z.int().min(1).max(1_000_000).optional(),
+  path: z.enum(['http', 'udp']).default('http'),
+  generators: z.int().min(1).max(16).optional(),
 };
+
+/** Release 0.1.0 left these names to workloads, and a workload that has such a parameter keeps it. */
+export const YIELDING_LOAD_KEYS = ['path', 'generators'];
 
 const DAY_MS = 86_400_000;
 const longest = z.number().max(DAY_MS);
@@ -160,7 +167,19 @@ export const EXPERIMENT_SHAPE = {
   leader: z.string().nullable().default(null),
   network: network.prefault({}),
   clocks: clocks.prefault({}),
-  disk: section({ fsync: fsync.default('real') }).prefault({}),
+  disk: section({
+    fsync: fsync.default('real'),
+    /** Absent: COMPACT_AFTER_BYTES. */
+    compactAfter: bytes
+      .pipe(
+        z
+          .number()
+          .min(1)
+          .max(2 ** 36),
+      )
+      .optional(),
+  }).prefault({}),
+  cpu: section({ message: duration.default(0), kilobyte: duration.default(0) }).optional(),
   limits: section({
     cpus: z.number().min(0.01).max(1024).nullable().default(null),
     memory: bytes
@@ -196,10 +215,12 @@ export const EXPERIMENT_SHAPE = {
       .optional(),
   }).prefault({}),
   faults: z.array(z.record(z.string(), z.unknown())).max(1000).default([]),
+  phases: phasesSchema.optional(),
   expect: z.record(z.string(), z.unknown()).default({}),
   predicted: z.array(z.record(z.string(), z.unknown())).max(1000).default([]),
   sweep: z.record(z.string(), z.array(z.unknown()).min(1).max(100)).default({}),
   search: searchSection.optional(),
+  plots: plotsSchema.optional(),
 };
 
 export const experimentSchema = section(EXPERIMENT_SHAPE);

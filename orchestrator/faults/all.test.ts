@@ -19,6 +19,7 @@ const EVERYTHING: ReadonlySet<Action['type']> = new Set([
   'clock',
   'disk',
   'reconfigure',
+  'transfer',
   'load',
   'limit',
   'detach',
@@ -244,6 +245,9 @@ test.each([
   ['memory: n1, limit: 1MiB', /too small/],
   ['detach: n9', /there is no node or region "n9"/],
   ['stop: n1, grace: 3', /3 has no unit/],
+  ['transfer-leader: leader', /"leader" cannot take over \| write the next leader \(n2\), a region/],
+  ['transfer-leader: n9', /there is no node or region "n9"/],
+  ['promote: leader', /"leader" is no learner \| write learner, or the name of a node/],
 ])('%s is refused with its place and a remedy', (fault, wanted) => {
   const refusal = refusalOf(fault, { nodes: 3 });
   expect(refusal).toMatch(/^f\.yaml:6:\d+/);
@@ -283,6 +287,32 @@ describe('membership', () => {
       ['n4', true],
     ]);
     expect(load.clients).toEqual([{ region: 'lan', count: 1 }]);
+  });
+
+  test('a learner is a spare without a vote, which another fault promotes', () => {
+    const reconfigured = (fault: string) =>
+      planOf(fault, { more: spares })
+        .schedule.map(({ action }) => action)
+        .find(({ type }) => type === 'reconfigure');
+    expect(reconfigured('add-node: spare, learner: true')).toEqual({
+      type: 'reconfigure',
+      add: [],
+      remove: [],
+      learn: ['spare'],
+    });
+    expect(reconfigured('promote: true')).toEqual({ type: 'reconfigure', add: ['learner'], remove: [] });
+    expect(reconfigured('promote: n6')).toEqual({ type: 'reconfigure', add: ['n6'], remove: [] });
+    expect(refusalOf('promote: n1', { more: spares })).toMatch(/n1 is not a spare/);
+    expect(refusalOf('add-node: spare, learner: true', { protocol: 'paxos', more: spares })).toMatch(
+      /paxos has no learners \| leave learner out/,
+    );
+  });
+
+  test('leadership is handed over only where the protocol can', () => {
+    expect(actionsOf('transfer-leader: true')).toEqual([{ atMs: 0, type: 'transfer', node: 'any' }]);
+    expect(refusalOf('transfer-leader: n2', { protocol: 'yasp' })).toMatch(
+      /yasp cannot hand its leadership over \| leave the fault out, or choose protocols that can/,
+    );
   });
 
   test('is refused where the protocol cannot change it, with a spare or without', () => {

@@ -5,9 +5,10 @@ import { clockDrift, clockOffset, clockStep, clockStrobe, ntpAsymmetry, ntpLoss 
 import { detach, memory, throttle } from './containers.ts';
 import { bridge, flapping, isolateLeader, majorityRing, partition } from './cuts.ts';
 import { diskError, diskFull, slowDisk, wipe } from './disks.ts';
+import { transferLeader } from './leadership.ts';
 import { corrupt, duplicate, flakyLink, reorder } from './links.ts';
 import { overload } from './load.ts';
-import { addNode, removeNode, replaceNode } from './membership.ts';
+import { addNode, promote, removeNode, replaceNode } from './membership.ts';
 import { crash, pause, restart, start, stop } from './nodes.ts';
 
 export const FAULTS: readonly Fault[] = [
@@ -20,7 +21,9 @@ export const FAULTS: readonly Fault[] = [
   throttle,
   memory,
   detach,
+  transferLeader,
   addNode,
+  promote,
   removeNode,
   replaceNode,
   partition,

@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import type { LinkChange } from '../../netem/overlay.ts';
 import type { Fault, Side } from '../kinds.ts';
-import { duration, percent, shown } from '../units.ts';
+import { bitrate, duration, percent, shown } from '../units.ts';
 import { fault, FOR, lasting } from './parameters.ts';
 import { selectorOf } from './selector.ts';
 
@@ -53,20 +53,22 @@ function changed(
 export const flakyLink = fault({
   name: 'flaky-link',
   summary:
-    'n1 -> n2 one way, n1 - n2 both ways, * everybody; loss: (20%), delay: added, jitter: with reordering; for: ' +
-    'as before after this',
+    'n1 -> n2 one way, n1 - n2 both ways, * everybody; loss: (20%), delay: added, jitter: with reordering, rate: at ' +
+    'most so much; for: as before after this',
   params: z.strictObject({
     value: linksParam,
     loss: percent.default(20),
     delay: duration.optional(),
     jitter: duration.optional(),
+    rate: bitrate.optional(),
     ...FOR,
   }),
-  actions: ({ value, loss, delay, jitter, for: forMs }) => {
+  actions: ({ value, loss, delay, jitter, rate, for: forMs }) => {
     const change: LinkChange = {
       lossPct: loss,
       ...(delay === undefined ? {} : { addedDelayMs: delay }),
       ...(jitter === undefined ? {} : { jitterMs: jitter, order: 'reorder' }),
+      ...(rate === undefined ? {} : { rateKbit: rate }),
     };
     return changed('flaky-link', value, change, forMs);
   },

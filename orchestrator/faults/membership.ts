@@ -18,8 +18,32 @@ const spareParam = z
 /** The spare has to catch up with the log first, while the others work. */
 export const addNode = fault({
   name: 'add-node',
-  summary: 'starts a spare and makes it a member; which: spare (the next, default) or its name',
-  params: z.strictObject({ value: spareParam }),
+  summary:
+    'starts a spare and makes it a member; which: spare (the next, default) or its name; learner: true gives it ' +
+    'everything but a vote',
+  params: z.strictObject({ value: spareParam, learner: z.boolean().default(false) }),
+  actions: ({ value, learner }) => [
+    { afterMs: 0, action: { type: 'start', node: value } },
+    {
+      afterMs: 0,
+      action: learner
+        ? { type: 'reconfigure', add: [], remove: [], learn: [value] }
+        : { type: 'reconfigure', add: [value], remove: [] },
+    },
+  ],
+});
+
+const learnerError = (issue: { readonly input?: unknown }) =>
+  `${shown(issue.input)} is no learner\nwrite learner, or the name of a node that add-node made one, such as n6`;
+
+export const promote = fault({
+  name: 'promote',
+  summary: 'gives a learner a vote, and starts it if it is down; which: learner (the first, default) or its name',
+  params: z.strictObject({
+    value: z
+      .union([z.literal(true), z.string().regex(/^(learner|n\d+)$/, { error: learnerError })], { error: learnerError })
+      .transform((value) => (value === true ? 'learner' : value)),
+  }),
   actions: ({ value }) => [
     { afterMs: 0, action: { type: 'start', node: value } },
     { afterMs: 0, action: { type: 'reconfigure', add: [value], remove: [] } },

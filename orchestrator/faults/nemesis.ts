@@ -9,6 +9,7 @@ import { submitChange } from './reconfigure.ts';
 import type { SubmissionPorts } from './reconfigure.ts';
 import { Resolver } from './targets.ts';
 import type { ResolvedAction, View } from './targets.ts';
+import { awaitSuccessor } from './transfer.ts';
 
 type Entry = Plan['schedule'][number];
 type Resolved<T extends ResolvedAction['type']> = Extract<ResolvedAction, { type: T }>;
@@ -26,6 +27,7 @@ export const COMMON_ACTIONS: readonly Action['type'][] = [
   'clock',
   'disk',
   'reconfigure',
+  'transfer',
   'load',
 ];
 
@@ -34,7 +36,7 @@ export type NemesisPorts = SubmissionPorts & {
   /** Calls back inside the next flush of the node, in whichever life that is. */
   readonly inFlush: (node: NodeId, strike: () => void) => void;
   /** ok false: the later actions of the same fault must not happen. */
-  readonly perform: (action: ResolvedAction, done: (ok: boolean) => void) => void;
+  readonly perform: (action: ResolvedAction, done: () => void) => void;
   /** The nodes that clients should ask from now on. */
   readonly membersAre: (members: readonly NodeId[]) => void;
 };
@@ -51,6 +53,13 @@ type Progress = {
   abandoned: boolean;
   refusal: Reply | null;
 };
+
+/** Who is kept apart by a cut, or who hands over to whom; null: the nodes say enough. */
+function sidesOf(action: ResolvedAction): string | null {
+  if (action.type === 'transfer')
+    return action.nodes.length === 0 ? null : `${action.nodes.join(' ')} -> ${action.to ?? 'any'}`;
+  return action.type === 'cut' ? action.sides : null;
+}
 
 export class Nemesis {
   readonly #resolver: Resolver;
@@ -123,16 +132,25 @@ export class Nemesis {
       this.#crashInFlush(entry, action, ports, done);
       return;
     }
-    const sides = action.type === 'cut' && action.sides !== null ? { sides: action.sides } : {};
-    if (phase === 'begin') ports.emit({ type: 'fault', phase, name, index, nodes, ...sides });
+    const sides = sidesOf(action);
+    if (phase === 'begin')
+      ports.emit({ type: 'fault', phase, name, index, nodes, ...(sides === null ? {} : { sides }) });
     ports.emit({ type: 'action', action: entry.action, plannedMs: entry.atMs, nodes });
     const end = (ok: boolean): void => {
       if (ok && phase === 'end') ports.emit({ type: 'fault', phase, name, index, nodes });
       done(ok);
     };
-    if (action.type !== 'reconfigure') ports.perform(action, end);
+    if (action.type === 'transfer' && nodes.length > 0)
+      ports.perform(action, () =>
+        awaitSuccessor(nodes[0], ports, (isLed) => {
+          ports.emit({ type: 'fault', phase: 'end', name, index, nodes });
+          done(isLed);
+        }),
+      );
+    else if (action.type !== 'reconfigure') ports.perform(action, () => end(true));
     else if (nodes.length > 0) this.#change(action, index, ports, end);
-    else ports.perform(action, done);
+    // No node fits the change. Then the node that it should replace must not be stopped.
+    else done(false);
   }
 
   /** Each node in its next flush; the fault begins with the first. */
@@ -156,15 +174,16 @@ export class Nemesis {
   }
 
   #change(
-    { add, remove }: Resolved<'reconfigure'>,
+    { type, add, remove, learn }: Resolved<'reconfigure'>,
     index: number,
     ports: NemesisPorts,
     done: (ok: boolean) => void,
   ): void {
-    const command = { id: `lab${++this.#changes}:1`, op: { type: 'reconfigure', add, remove } } as const;
+    const op = { type, add, remove, ...(learn === undefined ? {} : { learn }) };
+    const command = { id: `lab${++this.#changes}:1`, op };
     submitChange(command, ports, (reply) => {
       if (reply.outcome === 'ok') {
-        this.#resolver.changed({ slot: reply.at.slot, add, remove });
+        this.#resolver.changed({ ...op, slot: reply.at.slot });
         ports.membersAre(this.#resolver.members);
       } else this.#progressOf(index).refusal = reply;
       done(reply.outcome === 'ok');

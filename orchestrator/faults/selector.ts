@@ -5,7 +5,7 @@ import type { NodeId } from '../../node/contract.ts';
 import type { Selector } from '../kinds.ts';
 import { shown } from '../units.ts';
 
-const KEYWORDS = ['leader', 'any-follower', 'any', 'all', 'spare'] as const;
+const KEYWORDS = ['leader', 'any-follower', 'any', 'all', 'spare', 'learner'] as const;
 
 export function looksLikeNode(word: string): boolean {
   return /^n\d+$/.test(word);
@@ -34,6 +34,6 @@ export function fixedNodes(
 /** The input is true after `lab fault crash` and `crash@5s`. */
 const error = ({ input }: { readonly input?: unknown }) =>
   `${input === true ? 'no node is given' : `${shown(input)} is not one node`}\nwrite a node (n1), a region, ` +
-  'leader, any-follower, any, all or spare';
+  'leader, any-follower, any, all, spare or learner';
 
 export const selectorParam = z.string({ error }).regex(/^\S+$/, { error });

@@ -2,10 +2,10 @@
 // fault: the restart that follows a crash restarts the node that was crashed, and not the new leader.
 
 import type { ChangedLink } from '../../netem/overlay.ts';
-import type { NodeId, Status } from '../../node/contract.ts';
+import type { NodeId, Reconfigure, Status } from '../../node/contract.ts';
 import type { DiskKept } from '../../node/disk-fault.ts';
 import type { Action, LimitChange, Plan, Selector, Side } from '../kinds.ts';
-import { membersAfter, membersOf } from '../members.ts';
+import { learnersAfter, membersAfter, membersOf } from '../members.ts';
 import type { Change } from '../members.ts';
 
 export type View = ReadonlyMap<NodeId, { readonly status: Status | null; readonly up: boolean }>;
@@ -20,6 +20,8 @@ export type ResolvedAction =
   | { readonly type: 'stop'; readonly nodes: readonly NodeId[]; readonly graceMs: number }
   | ({ readonly type: 'limit'; readonly nodes: readonly NodeId[] } & LimitChange)
   | { readonly type: 'start' | 'restart' | 'pause' | 'resume' | 'detach' | 'attach'; readonly nodes: readonly NodeId[] }
+  /** nodes: the leader, which hands over; to null: to whichever node is ready first. */
+  | { readonly type: 'transfer'; readonly nodes: readonly NodeId[]; readonly to: NodeId | null }
   | {
       readonly type: 'cut';
       readonly overlay: string;
@@ -43,19 +45,14 @@ export type ResolvedAction =
       readonly nodes: readonly NodeId[];
       readonly change: Extract<Action, { type: 'disk' }>['change'];
     }
-  /** When one selector fits no node, nobody is added or removed. */
-  | {
-      readonly type: 'reconfigure';
-      readonly nodes: readonly NodeId[];
-      readonly add: readonly NodeId[];
-      readonly remove: readonly NodeId[];
-    }
+  /** When one selector fits no node, nothing is changed. */
+  | ({ readonly nodes: readonly NodeId[] } & Reconfigure)
   | { readonly type: 'load'; readonly nodes: readonly NodeId[]; readonly factor: number };
 
 /** All selectors of an action. */
 export function selectorsOf(action: Action): readonly Selector[] {
   if (action.type === 'load') return [];
-  if (action.type === 'reconfigure') return [...action.add, ...action.remove];
+  if (action.type === 'reconfigure') return [...action.add, ...action.remove, ...(action.learn ?? [])];
   if (action.type !== 'cut' && action.type !== 'links') return [action.node];
   const sides: readonly Side[] = (action.type === 'cut' ? action.cuts : action.changes) ?? [];
   return sides.flatMap(({ from, to }) => [...from, ...(to === 'others' ? [] : to)]);
@@ -136,13 +133,21 @@ export class Resolver {
         };
       }
       case 'reconfigure': {
-        const [add, remove] = [action.add, action.remove].map((selectors) =>
+        const [add = [], remove = [], learn = []] = [action.add, action.remove, action.learn ?? []].map((selectors) =>
           selectors.map((selector) => this.#nodes(selector, index, view, false)),
         );
-        const all = [...(add ?? []), ...(remove ?? [])];
+        const all = [...add, ...remove, ...learn];
         if (all.some((nodes) => nodes.length === 0)) return { type: 'reconfigure', nodes: [], add: [], remove: [] };
-        return { type: 'reconfigure', nodes: all.flat(), add: (add ?? []).flat(), remove: (remove ?? []).flat() };
+        return {
+          type: 'reconfigure',
+          nodes: all.flat(),
+          add: add.flat(),
+          remove: remove.flat(),
+          ...(learn.length === 0 ? {} : { learn: learn.flat() }),
+        };
       }
+      case 'transfer':
+        return { type: 'transfer', ...this.#transfer(action.node, index, view) };
       case 'load':
         return { type: 'load', nodes: [], factor: action.factor };
       default: {
@@ -151,6 +156,21 @@ export class Resolver {
         return { ...rest, nodes };
       }
     }
+  }
+
+  /** The leader, and the first member of those that are meant which can take over; no nodes: one of them is missing. */
+  #transfer(
+    selector: Selector,
+    index: number,
+    view: View,
+  ): { readonly nodes: readonly NodeId[]; readonly to: NodeId | null } {
+    const leader = leaderOf(view);
+    if (leader === null) return { nodes: [], to: null };
+    if (selector === 'any') return { nodes: [leader], to: null };
+    const to = this.#nodes(selector, index, view, false).find(
+      (id) => id !== leader && this.#members.includes(id) && view.get(id)?.up === true,
+    );
+    return to === undefined ? { nodes: [], to: null } : { nodes: [leader], to };
   }
 
   /** The nodes that the sides name, and each pair of nodes once, with the last side that contains it. */
@@ -226,6 +246,7 @@ export class Resolver {
       );
     if (selector === 'all') return this.#ids().filter((id) => this.#members.includes(id));
     if (selector === 'spare') return this.#nextSpare();
+    if (selector === 'learner') return learnersAfter(this.#changes).slice(0, 1);
     const leader = leaderOf(view);
     if (selector === 'leader') return leader === null ? [] : [leader];
     if (selector !== 'any' && selector !== 'any-follower') return [selector];

@@ -31,6 +31,7 @@ const SHARED = [
   'network',
   'load',
   'fsyncMs',
+  'cpu',
   'warmupMs',
   'measureMs',
 ] as const;

@@ -32,16 +32,19 @@ export class Batches {
   }
 
   request(region: string, to: NodeId, command: Command, answer: (reply: Reply) => void): void {
+    if (this.#most === 1) {
+      this.#ports.request(region, to, [command], (replies) => answer(replies[0] as Reply));
+      return;
+    }
     const key = `${region} ${to}`;
     let gathered = this.#gathered.get(key);
     if (gathered === undefined) {
       const begun: Gathered = { commands: [], answers: [] };
       gathered = begun;
       this.#gathered.set(key, begun);
-      if (this.#most > 1)
-        this.#ports.at(this.#ports.now() + TURN_MS, () => {
-          if (this.#gathered.get(key) === begun) this.#send(key, region, to, begun);
-        });
+      this.#ports.at(this.#ports.now() + TURN_MS, () => {
+        if (this.#gathered.get(key) === begun) this.#send(key, region, to, begun);
+      });
     }
     gathered.commands.push(command);
     gathered.answers.push(answer);

@@ -14,8 +14,8 @@ const planOf = (load: string) => {
   if (plan === undefined) throw new Error('no plan');
   return plan;
 };
-const GIB = 2 ** 30;
-const heap = (usedBytes: number) => ({ usedBytes, limitBytes: GIB });
+const LIMIT = 110e6;
+const heap = (usedBytes: number) => ({ usedBytes, limitBytes: LIMIT });
 
 test('a closed loop is refused as soon as its speed shows that its commands cannot fit', () => {
   const plan = planOf('rate: max, connections: 1000');
@@ -35,8 +35,8 @@ test('an open loop is refused at once by what it plans', () => {
 
 test('a run ends while enough memory is left to write what it recorded', () => {
   const plan = planOf('rate: 100/s');
-  expect(() => checkRoom(plan, 500, 5_000, heap(0.7 * GIB))).not.toThrow();
-  expect(() => checkRoom(plan, 500, 5_000, heap(0.8 * GIB))).toThrow(
+  expect(() => checkRoom(plan, 500, 5_000, heap(0.7 * LIMIT))).not.toThrow();
+  expect(() => checkRoom(plan, 500, 5_000, heap(0.8 * LIMIT))).toThrow(
     'memory is used up after 500 commands, at 5.0 s of the run; what was recorded until then is kept',
   );
 });
@@ -48,7 +48,7 @@ test('the simulator asks while it runs', async () => {
     BUILTINS,
     () => ({
       usedBytes: 0,
-      limitBytes: 50_000_000,
+      limitBytes: 5_000_000,
     }),
   );
   const types = new Set<string>();

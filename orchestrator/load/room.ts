@@ -8,8 +8,8 @@ import type { Plan } from '../kinds.ts';
 /** Of the heap of this process. */
 export type Memory = { readonly usedBytes: number; readonly limitBytes: number };
 
-/** Each command takes more than this, since logs, checks and figures remember it until the run ends. */
-const LEAST_BYTES = 1_000;
+/** What a command takes when the run is judged. The rest of what is remembered of it lies in the swap. */
+const LEAST_BYTES = 100;
 /** So many commands tell how quick a closed loop is. */
 const ENOUGH = 10_000;
 /** Judging and writing take the rest. */

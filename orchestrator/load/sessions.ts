@@ -12,10 +12,13 @@ import { arrivals } from './arrivals.ts';
 import { backOffMs } from './back-off.ts';
 import { Batches } from './batches.ts';
 import type { RequestPorts } from './batches.ts';
+import { type Share, WHOLE } from './generators.ts';
 import { Route } from './route.ts';
 
 export interface ClientPorts extends RequestPorts {
   emit(event: ClientEvent): void;
+  /** As at(), for what hardly ever comes about. Returns the function that calls it off. */
+  deadline?(atMs: number, run: () => void): () => void;
 }
 
 type Session = {
@@ -39,6 +42,7 @@ type Open = {
   last: NodeId | null;
   refused: (Reply & { outcome: 'fail' }) | null;
   closed: boolean;
+  readonly callOff: (() => void)[];
 };
 
 export class Sessions {
@@ -51,6 +55,9 @@ export class Sessions {
   readonly #batches: Batches;
   readonly #backOff: () => number;
   readonly #endMs: number;
+  readonly #share: Share;
+  /** Counts arrivals or connections, also those of other generators. */
+  #dealt = 0;
   #arrivalsLeft: boolean;
   /** The number of sessions opened so far, which also numbers them. */
   opened = 0;
@@ -61,7 +68,8 @@ export class Sessions {
   /** Commands without a final outcome. */
   outstanding = 0;
 
-  constructor(plan: Plan, workload: Workload, ports: ClientPorts) {
+  constructor(plan: Plan, workload: Workload, ports: ClientPorts, share = WHOLE) {
+    this.#share = share;
     this.#plan = plan;
     this.#workload = workload;
     this.#ports = ports;
@@ -90,23 +98,29 @@ export class Sessions {
     if (this.#plan.load.ratePerSecond !== null) this.#next();
     else
       for (const { region, count } of this.#plan.load.clients)
-        for (let index = 0; index < count; index++) this.#invoke(this.#openSession(region), this.#ports.now());
+        for (let index = 0; index < count; index++)
+          if (this.#isOwn()) this.#invoke(this.#openSession(region), this.#ports.now());
   }
 
   membersAre(members: readonly NodeId[]): void {
     for (const route of this.#routes.values()) route.membersAre(members);
   }
 
+  #isOwn(): boolean {
+    return this.#dealt++ % this.#share.count === this.#share.index;
+  }
+
   #next(): void {
-    const arrival = this.#arrivals.next();
+    let arrival = this.#arrivals.next();
+    while (!this.#isOwn()) arrival = this.#arrivals.next();
     if (arrival.done === true) {
       this.#arrivalsLeft = false;
       return;
     }
     const { atMs, region } = arrival.value;
     this.#ports.at(atMs, () => {
-      const session =
-        this.#free.get(region)?.pop() ?? (this.alive < this.#plan.load.maxSessions ? this.#openSession(region) : null);
+      const hasRoom = this.alive * this.#share.count < this.#plan.load.maxSessions;
+      const session = this.#free.get(region)?.pop() ?? (hasRoom ? this.#openSession(region) : null);
       if (session === null) this.capped++;
       else this.#invoke(session, atMs);
       this.#next();
@@ -114,7 +128,7 @@ export class Sessions {
   }
 
   #openSession(region: string): Session {
-    const number = ++this.opened;
+    const number = 1 + this.#share.index + this.#share.count * this.opened++;
     this.alive++;
     const random = randomStream(this.#plan.seed, 'load', 'session', number);
     return {
@@ -142,10 +156,11 @@ export class Sessions {
       last: null,
       refused: null,
       closed: false,
+      callOff: [],
     };
     this.outstanding++;
     this.#ports.emit({ type: 'invoke', client: session.id, region: session.region, command, intendedMs });
-    this.#ports.at(open.deadlineMs, () => this.#timeOut(open));
+    this.#unlessClosed(open, open.deadlineMs, () => this.#timeOut(open));
     this.#attempt(open, null);
   }
 
@@ -174,11 +189,16 @@ export class Sessions {
     });
     const retryAtMs = nowMs + this.#plan.load.retryMs;
     if (retryAtMs >= open.deadlineMs) return;
-    this.#ports.at(retryAtMs, () => {
+    this.#unlessClosed(open, retryAtMs, () => {
       if (open.closed || answered || open.attempts !== number + 1) return;
       route.answered(to, null, nowMs, this.#ports.now());
       this.#attempt(open, null);
     });
+  }
+
+  #unlessClosed(open: Open, atMs: number, run: () => void): void {
+    if (this.#ports.deadline === undefined) this.#ports.at(atMs, run);
+    else open.callOff.push(this.#ports.deadline(atMs, run));
   }
 
   #answered(open: Open, from: NodeId, reply: Reply, sentMs: number): void {
@@ -232,6 +252,7 @@ export class Sessions {
   #close(open: Open, reply: Reply): void {
     const { session } = open;
     open.closed = true;
+    for (const callOff of open.callOff) callOff();
     session.answered = reply;
     this.outstanding--;
     this.#ports.emit({ type: 'reply', client: session.id, id: open.command.id, reply });

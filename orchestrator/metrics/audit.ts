@@ -7,6 +7,7 @@
 
 import type { NodeId } from '../../node/contract.ts';
 import type { Figure, LabEvent, Plan } from '../kinds.ts';
+import type { Series } from '../spool/series.ts';
 import { measureWindow } from './commands.ts';
 import type { Outcome } from './commands.ts';
 import { Percentiles } from './percentiles.ts';
@@ -35,7 +36,7 @@ const NO_BASELINE: Limits = { lagMs: 2, lagShare: 0.05, loopMs: 20, lateShare: 0
 
 /** What the audit needs to know of the run. */
 export type Audited = {
-  readonly population: readonly Outcome[];
+  readonly population: Series<Outcome>;
   readonly commitP50Ms: number | null;
   /** Processor time of each node in the measure window, which lasted windowMs. */
   readonly nodesCpuMs: ReadonlyMap<NodeId, number>;
@@ -47,6 +48,7 @@ export class Audit {
   readonly #reports: Report[] = [];
   readonly #sendLagsMs: number[] = [];
   readonly #nodesLoopDelayMs = new Map<NodeId, number[]>();
+  #memoryBytes: number | null = null;
   #capped = 0;
 
   constructor(plan: Plan) {
@@ -58,6 +60,7 @@ export class Audit {
     const counts = event.atMs >= fromMs && event.atMs <= toMs + 1000;
     // In virtual time nothing waits for a processor.
     const real = this.#plan.time === undefined;
+    if (event.type === 'usage') this.#memoryBytes = Math.max(this.#memoryBytes ?? 0, event.rssBytes);
     if (event.type === 'generator') {
       this.#capped = Math.max(this.#capped, event.capped);
       if (counts) this.#sendLagsMs.push(event.sendLagMs);
@@ -89,6 +92,7 @@ export class Audit {
       ),
       'nodeCpu.max': most(windowMs > 0 ? [...nodesCpuMs.values()].map((cpuMs) => cpuMs / windowMs) : [], ''),
       'nodeLoopDelay.max': most([...this.#nodesLoopDelayMs.values()].flat(), 'ms'),
+      'nodeMemory.max': { value: this.#memoryBytes, unit: 'bytes', bound: '=' },
     };
   }
 

@@ -3,19 +3,13 @@
 
 import type { CommandId } from '../../node/contract.ts';
 import type { Figure, LabEvent, Plan } from '../kinds.ts';
+import type { Series } from '../spool/series.ts';
+import { Spool, type Swap } from '../spool/spool.ts';
 import { METRICS } from './names.ts';
+import { type Outcome, Outcomes } from './outcomes.ts';
 import { Percentiles } from './percentiles.ts';
 
-/** endedMs: when the final outcome was known; until then the time of the last event. */
-export type Outcome = {
-  readonly region: string;
-  readonly reads: boolean;
-  readonly intendedMs: number;
-  readonly sentMs: number;
-  endedMs: number;
-  outcome: 'ok' | 'fail' | 'unknown' | 'open';
-  reason: string | null;
-};
+export type { Outcome };
 
 export type Window = { readonly fromMs: number; readonly toMs: number };
 
@@ -28,25 +22,27 @@ export function isIn(window: Window, atMs: number): boolean {
 }
 
 /** The latencies of these outcomes, counted from the intended or from the actual send time. */
-export function latenciesOf(outcomes: readonly Outcome[], since: 'intendedMs' | 'sentMs'): Percentiles {
-  const okMs: number[] = [];
-  const censoredMs: number[] = [];
-  let failed = 0;
-  for (const outcome of outcomes) {
-    if (outcome.outcome === 'fail') failed++;
-    else (outcome.outcome === 'ok' ? okMs : censoredMs).push(outcome.endedMs - outcome[since]);
-  }
-  return new Percentiles({ okMs, censoredMs, failed });
+export function latenciesOf(outcomes: Series<Outcome>, since: 'intendedMs' | 'sentMs'): Percentiles {
+  const waitedMs = (some: Series<Outcome>) => some.map((each) => each.endedMs - each[since]);
+  const ok = outcomes.filter(({ outcome }) => outcome === 'ok');
+  const others = ok.length === outcomes.length ? [] : outcomes.filter(({ outcome }) => outcome !== 'ok');
+  const censored = others.filter(({ outcome }) => outcome !== 'fail');
+  const failed = others.length - censored.length;
+  return new Percentiles({ okMs: waitedMs(ok), censoredMs: waitedMs(censored), failed });
 }
 
 export class Commands {
-  /** In the order of first sends, and after finish() in the order of intended times. */
-  readonly population: Outcome[] = [];
+  /** In the order of intended times. Empty until finish(). */
+  population: Series<Outcome> = [];
+  /** The times of the answers with ok that lie in the measure window. */
+  readonly okMs: Spool<number>;
+  readonly #outcomes: Outcomes;
   readonly #window: Window;
   readonly #open = new Map<CommandId, Outcome>();
-  #okInWindow = 0;
 
-  constructor(plan: Plan) {
+  constructor(plan: Plan, swap?: Swap) {
+    this.okMs = new Spool(swap);
+    this.#outcomes = new Outcomes(swap);
     this.#window = measureWindow(plan);
   }
 
@@ -64,10 +60,10 @@ export class Commands {
         reason: null,
       };
       this.#open.set(event.command.id, outcome);
-      this.population.push(outcome);
+      this.#outcomes.add(outcome);
     } else if (event.type === 'reply') {
       const { reply } = event;
-      if (reply.outcome === 'ok' && isIn(this.#window, event.atMs)) this.#okInWindow++;
+      if (reply.outcome === 'ok' && isIn(this.#window, event.atMs)) this.okMs.push(event.atMs);
       const outcome = this.#open.get(event.id);
       if (outcome === undefined) return;
       this.#open.delete(event.id);
@@ -81,7 +77,7 @@ export class Commands {
   finish(lastMs: number): void {
     for (const outcome of this.#open.values()) outcome.endedMs = lastMs;
     this.#open.clear();
-    this.population.sort((a, b) => a.intendedMs - b.intendedMs);
+    this.population = this.#outcomes.byIntendedTime();
   }
 
   /** seconds: how much of the measure window the run has reached. */
@@ -97,12 +93,12 @@ export class Commands {
       METRICS.filter(({ name }) => name.startsWith('errors.')).map(({ name }) => [name, 0]),
     );
     let failures = 0;
-    for (const { outcome, reason } of this.population) {
-      if (outcome !== 'fail' && outcome !== 'unknown') continue;
+    this.population.forEach(({ outcome, reason }) => {
+      if (outcome !== 'fail' && outcome !== 'unknown') return;
       failures++;
       const name = `errors.${outcome}.${reason}`;
       errors[name] = (errors[name] ?? 0) + 1;
-    }
+    });
     return {
       'commit.p50': commit.percentile(0.5),
       'commit.p90': commit.percentile(0.9),
@@ -114,7 +110,7 @@ export class Commands {
       'service.p50': service.percentile(0.5),
       'service.p99': service.percentile(0.99),
       samples: count(commit.size),
-      throughput: perSecond(this.#okInWindow),
+      throughput: perSecond(this.okMs.length),
       offered: perSecond(commit.size),
       answered: perSecond(this.population.filter(({ outcome }) => outcome === 'ok').length),
       errors: count(failures),

@@ -4,6 +4,7 @@
 import type { CommandId, NodeId } from '../../node/contract.ts';
 import type { Figure, LabEvent, Plan } from '../kinds.ts';
 import { membersOf } from '../members.ts';
+import { Spool, type Swap } from '../spool/spool.ts';
 import { isIn, measureWindow } from './commands.ts';
 import type { Window } from './commands.ts';
 import { Percentiles } from './percentiles.ts';
@@ -13,17 +14,21 @@ type Applying = { readonly placedMs: number; nodes: number };
 
 export class Commits {
   /** When each slot with a client command was first committed, in ascending order. */
-  readonly timesMs: number[] = [];
+  readonly timesMs: Spool<number>;
   readonly #nodes: number;
   readonly #window: Window;
   readonly #placed = new Map<CommandId, Placed>();
-  readonly #applying = new Map<number, Applying>();
+  readonly #applying: Spool<Applying | null>;
   readonly #reached = new Map<NodeId, number>();
-  readonly #atLeaderMs: number[] = [];
-  readonly #applyMs: number[] = [];
+  readonly #atLeaderMs: Spool<number>;
+  readonly #applyMs: Spool<number>;
   #lastSlot = 0;
 
-  constructor(plan: Plan) {
+  constructor(plan: Plan, swap?: Swap) {
+    this.timesMs = new Spool(swap);
+    this.#atLeaderMs = new Spool(swap);
+    this.#applyMs = new Spool(swap);
+    this.#applying = new Spool(swap);
     this.#nodes = membersOf(plan).length;
     this.#window = measureWindow(plan);
   }
@@ -62,8 +67,8 @@ export class Commits {
   }
 
   figures(): { readonly [name: string]: Figure } {
-    const atLeader = new Percentiles({ okMs: this.#atLeaderMs });
-    const apply = new Percentiles({ okMs: this.#applyMs });
+    const atLeader = new Percentiles({ okMs: this.#atLeaderMs.all });
+    const apply = new Percentiles({ okMs: this.#applyMs.all });
     return {
       'commitAtLeader.p50': atLeader.percentile(0.5),
       'commitAtLeader.p99': atLeader.percentile(0.99),
@@ -73,13 +78,14 @@ export class Commits {
   }
 
   inWindow(): number {
-    return this.timesMs.filter((atMs) => isIn(this.#window, atMs)).length;
+    return this.timesMs.all.filter((atMs) => isIn(this.#window, atMs)).length;
   }
 
   #applied(slot: number, atMs: number): void {
     const applying = this.#applying.get(slot);
-    if (applying === undefined || ++applying.nodes < this.#nodes) return;
-    this.#applyMs.push(atMs - applying.placedMs);
-    this.#applying.delete(slot);
+    if (applying === undefined || applying === null) return;
+    const isLast = ++applying.nodes >= this.#nodes;
+    if (isLast) this.#applyMs.push(atMs - applying.placedMs);
+    this.#applying.set(slot, isLast ? null : applying);
   }
 }

@@ -4,7 +4,7 @@
 
 import type { NodeId } from '../../node/contract.ts';
 import type { Figure, LabEvent, Plan } from '../kinds.ts';
-import { measureWindow } from './commands.ts';
+import { count, measureWindow } from './commands.ts';
 import type { Window } from './commands.ts';
 
 const QUANTITIES = ['datagrams', 'bytes', 'fsyncs', 'cpuMs'] as const;
@@ -18,6 +18,8 @@ export class Costs {
   readonly #processors: boolean;
   readonly #meters = new Map<string, Meter>();
   readonly #began = new Map<string, number>();
+  /** The last total of each life. */
+  readonly #corrupt = new Map<string, number>();
 
   constructor(plan: Plan) {
     this.#window = measureWindow(plan);
@@ -26,8 +28,10 @@ export class Costs {
 
   observe(event: LabEvent): void {
     if (event.type === 'status') this.#begin(`${event.node}/${event.life}`, event.atMs);
-    else if (event.type === 'traffic') this.#report('traffic', event, [event.sent, event.bytes, event.fsyncs]);
-    else if (event.type === 'usage' && this.#processors)
+    else if (event.type === 'traffic') {
+      this.#report('traffic', event, [event.sent, event.bytes, event.fsyncs]);
+      this.#corrupt.set(`${event.node}/${event.life}`, event.corrupt);
+    } else if (event.type === 'usage' && this.#processors)
       this.#report('usage', event, [event.cpuUserMs + event.cpuSystemMs]);
   }
 
@@ -38,6 +42,9 @@ export class Costs {
     };
     return {
       messagesPerCommit: per('datagrams', ''),
+      corruptDatagrams: count(
+        this.#corrupt.size === 0 ? null : [...this.#corrupt.values()].reduce((sum, corrupt) => sum + corrupt, 0),
+      ),
       bytesPerCommit: per('bytes', 'bytes'),
       fsyncsPerCommit: per('fsyncs', ''),
       // Milliseconds per commit are seconds per 1,000 commits.

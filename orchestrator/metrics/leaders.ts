@@ -10,12 +10,12 @@ type Reign = { readonly fromMs: number; readonly node: NodeId | null; readonly e
 
 export class Leaders {
   readonly #reigns: Reign[] = [];
-  readonly #news: { readonly atMs: number; readonly node: NodeId }[] = [];
+  readonly #news: { readonly atMs: number; readonly node: NodeId; readonly epoch: number }[] = [];
 
   observe(event: LabEvent): void {
     if (event.type !== 'status') return;
     const { epoch } = event.status;
-    this.#news.push({ atMs: event.atMs, node: event.node });
+    this.#news.push({ atMs: event.atMs, node: event.node, epoch });
     const last = this.#reigns.at(-1);
     if (leads(event.node, event.status)) {
       if (last?.node !== event.node || last.epoch !== epoch)
@@ -26,6 +26,13 @@ export class Leaders {
   /** How many new epochs began with a leader in the window. */
   changes(window: Window): number {
     return this.#reigns.filter(({ fromMs, node }) => node !== null && isIn(window, fromMs)).length;
+  }
+
+  /** By how much the newest epoch rose in the window, whoever reported it. */
+  risen({ fromMs, toMs }: Window): number {
+    const newest = (untilMs: number) =>
+      this.#news.reduce((most, { atMs, epoch }) => (atMs < untilMs ? Math.max(most, epoch) : most), 0);
+    return newest(toMs) - newest(fromMs);
   }
 
   /** Who led at this time; null where no node did. */

@@ -2,9 +2,10 @@
 // not count.
 
 import type { Certificate } from '../../netem/certificate.ts';
-import type { AnySubject } from '../../node/contract.ts';
+import type { AnySubject, Facts } from '../../node/contract.ts';
 import { busyReason } from '../format/doubts.ts';
 import type { AttributionSummary, Figure, LabEvent, Plan, SilentNode, Summary } from '../kinds.ts';
+import type { Swap } from '../spool/spool.ts';
 import { Attribution } from './attribution/attribution.ts';
 import { Audit } from './audit.ts';
 import { expectedRows, optimumFigures } from './closed-form/expected-rows.ts';
@@ -25,6 +26,7 @@ import { NetworkCertificate, certificateReasons } from './network-certificate.ts
 import { idleFaults } from './outages/idle-faults.ts';
 import { Faults, outagesOf } from './outages/outages.ts';
 import { phaseLockReason } from './phase-lock.ts';
+import { phaseRows } from './phases.ts';
 import { regionRows } from './regions.ts';
 import { Retries } from './retries.ts';
 import { Rounds } from './rounds.ts';
@@ -51,14 +53,14 @@ export class Measurement {
   #clockErrorMs: number | null = null;
   #lastMs = 0;
 
-  constructor(plan: Plan, protocol: AnySubject, older: boolean) {
+  constructor(plan: Plan, protocol: AnySubject, older: boolean, swap?: Swap) {
     this.#plan = plan;
     this.#protocol = protocol;
     this.#older = older;
     this.#attribution = new Attribution(plan, protocol);
-    this.#commands = new Commands(plan);
+    this.#commands = new Commands(plan, swap);
     this.#linkChanges = new LinkChanges(measureWindow(plan));
-    this.#commits = new Commits(plan);
+    this.#commits = new Commits(plan, swap);
     this.#costs = new Costs(plan);
     this.#flushes = new Flushes(plan);
     this.#certificate = new NetworkCertificate(plan);
@@ -133,7 +135,7 @@ export class Measurement {
 
   finish(partial: boolean): Pick<
     Summary,
-    'metrics' | 'regions' | 'expected' | 'leader' | 'outages' | 'certificate' | 'invalid'
+    'metrics' | 'regions' | 'phases' | 'expected' | 'leader' | 'outages' | 'certificate' | 'invalid'
   > & {
     readonly silentNodes: readonly SilentNode[];
     readonly attribution: AttributionSummary | null;
@@ -147,19 +149,14 @@ export class Measurement {
     const steady = this.#linkChanges.within(this.#faults.before(window));
     const certificate = this.#certificate.finish();
     const facts = factsOf(plan, this.#flushes.realMs(), certificate, this.#older);
-    const compared = {
-      plan,
-      protocol: this.#protocol,
-      facts,
-      leader: this.#leaders.throughout(steady),
-      population,
-      steady,
-    };
+    const leader = this.#leaders.throughout(steady);
+    const compared = { plan, protocol: this.#protocol, facts, leader, population, steady };
     const expected = expectedRows(compared);
     const leadership = this.#protocol.leadership?.(plan.options) ?? 'stable';
     const stable = leadership === 'stable';
-    const outages = outagesOf(this.#faults, stable ? this.#leaders : null, this.#commits.timesMs, population, window);
-    const first = stable ? this.#leaders.first(window) : null;
+    const leaders = stable ? this.#leaders : null;
+    const outages = outagesOf(this.#faults, leaders, this.#commits.timesMs.all, population, window);
+    const first = leaders?.first(window) ?? null;
     const rows = stable
       ? this.#crashes.beside(outages.rows, { plan, protocol: this.#protocol, facts, leaders: this.#leaders })
       : outages.rows;
@@ -183,7 +180,7 @@ export class Measurement {
       ...this.#audit.figures(audited),
       ...this.#retries.figures(),
       ...this.#rounds.figures(leadership === 'rotating'),
-      leaderChanges: count(stable ? this.#leaders.changes(window) : null),
+      ...this.#orderFigures(facts, stable, window),
       'clockError.max': { value: this.#clockErrorMs, unit: 'ms', bound: '=' },
     };
     const tooQuick = this.#older ? null : tooQuickReason(compared, expected, this.#flushes.quickMs());
@@ -191,7 +188,7 @@ export class Measurement {
       metrics: Object.fromEntries(
         METRICS.map(({ name, unit }) => [name, metrics[name] ?? { value: null, unit, bound: '=' }]),
       ),
-      regions: regionRows(plan, population),
+      ...this.#parts(window),
       expected,
       ...(first === null ? {} : { leader: runLeaderOf({ plan, protocol: this.#protocol, facts }, first) }),
       outages: rows,
@@ -199,6 +196,23 @@ export class Measurement {
       attribution: this.#attribution.finish(Math.min(Infinity, ...this.#faults.spans.map(({ beginMs }) => beginMs))),
       ...(certificate === null ? {} : { certificate }),
       ...this.#reasons(audited, certificate, tooQuick, steady, partial),
+    };
+  }
+
+  #parts(window: Window): Pick<Summary, 'regions' | 'phases'> {
+    const { population, okMs } = this.#commands;
+    const regions = regionRows(this.#plan, population);
+    const completed = this.#plan.phases?.filter(({ toMs }) => toMs <= window.toMs);
+    return completed === undefined ? { regions } : { regions, phases: phaseRows(completed, population, okMs.all) };
+  }
+
+  /** How calm leadership was, and whether everybody has caught up. */
+  #orderFigures(facts: Facts, stable: boolean, window: Window): { readonly [name: string]: Figure } {
+    const election = this.#protocol.election?.(this.#plan.options, facts) ?? null;
+    return {
+      epochs: count(election?.preVote === true ? this.#leaders.risen(window) : null),
+      leaderChanges: count(stable ? this.#leaders.changes(window) : null),
+      behind: count(this.#silentNodes.behind()),
     };
   }
 

@@ -80,6 +80,18 @@ export const METRICS: readonly MetricName[] = [
       'there is none',
   },
   {
+    name: 'epochs',
+    unit: '',
+    meaning:
+      'by how much the newest epoch that any node reported rose in the measure window; null unless candidates ask ' +
+      'before they begin one (PreVote)',
+  },
+  {
+    name: 'behind',
+    unit: '',
+    meaning: 'slots by which the last member that is up was behind the newest commit when the run ended',
+  },
+  {
     name: 'rounds',
     unit: '',
     meaning:
@@ -91,6 +103,11 @@ export const METRICS: readonly MetricName[] = [
     name: 'messagesPerCommit',
     unit: '',
     meaning: 'datagrams sent by all nodes in the measure window, per client command committed in it',
+  },
+  {
+    name: 'corruptDatagrams',
+    unit: '',
+    meaning: 'datagrams that nodes dropped because their checksum was wrong, from the start to the end of the run',
   },
   { name: 'bytesPerCommit', unit: 'bytes', meaning: 'bytes of these datagrams, per client command' },
   { name: 'fsyncsPerCommit', unit: '', meaning: 'flushes of all nodes in the measure window, per client command' },
@@ -200,6 +217,7 @@ export const METRICS: readonly MetricName[] = [
   { name: 'generatorCpu.max', unit: '', meaning: 'share of one core that the generator used in its busiest second' },
   { name: 'nodeCpu.max', unit: '', meaning: 'share of one core that the busiest node used over the measure window' },
   { name: 'nodeLoopDelay.max', unit: 'ms', meaning: 'largest event-loop delay of a node, 99th percentile of a second' },
+  { name: 'nodeMemory.max', unit: 'bytes', meaning: 'memory of the largest node process; null on the simulator' },
 ];
 
 const UNITS = new Map(METRICS.map(({ name, unit }) => [name, unit]));

@@ -1,7 +1,7 @@
 // The current state of each node: the role that it reports, or 'down' or 'paused' after an action on it.
 
 import type { NodeId } from '../../node/contract.ts';
-import { leads } from '../../node/leads.ts';
+import { leads, roleOf } from '../../node/leads.ts';
 import type { LabEvent } from '../kinds.ts';
 
 /** state: a role, 'down' or 'paused'. */
@@ -24,7 +24,8 @@ export class NodeStates {
       const now = this.#now.get(event.node);
       // This status can be from a process that has died since.
       if (now !== undefined && event.life <= now.downLife) return;
-      const { role, epoch } = event.status;
+      const { epoch } = event.status;
+      const role = roleOf(event.node, event.status);
       this.#turn(
         event.node,
         {

@@ -6,12 +6,13 @@
 // 'failed'.
 
 import type { Figure } from '../kinds.ts';
+import { ascending, joinedSeries, type Series } from '../spool/series.ts';
 
 export type Population = {
   /** Latencies of the commands answered with ok. */
-  readonly okMs: readonly number[];
+  readonly okMs: Series<number>;
   /** For unknown outcomes: how long the client waited. */
-  readonly censoredMs?: readonly number[];
+  readonly censoredMs?: Series<number>;
   readonly failed?: number;
 };
 
@@ -21,14 +22,14 @@ export const MIN_BEYOND = 10;
 /** Sorts once, so that many percentiles can be asked for. */
 export class Percentiles {
   readonly size: number;
-  readonly #ok: readonly number[];
+  readonly #ok: Float64Array;
   /** The latencies together with the bounds of censored outcomes. */
-  readonly #lower: readonly number[];
+  readonly #lower: Float64Array;
   readonly #failed: number;
 
   constructor({ okMs, censoredMs = [], failed = 0 }: Population) {
-    this.#ok = [...okMs].sort(ascending);
-    this.#lower = censoredMs.length === 0 ? this.#ok : [...okMs, ...censoredMs].sort(ascending);
+    this.#ok = ascending(okMs);
+    this.#lower = censoredMs.length === 0 ? this.#ok : ascending(joinedSeries([okMs, censoredMs]));
     this.#failed = failed;
     this.size = this.#lower.length + failed;
   }
@@ -61,10 +62,6 @@ export class Percentiles {
 /** Ranks begin at 1. The small number keeps 0.9 · 10 from being rounded up to 10. */
 function nearestRank(share: number, size: number): number {
   return Math.max(1, Math.ceil(share * size - 1e-9));
-}
-
-function ascending(a: number, b: number): number {
-  return a - b;
 }
 
 /** The value at which half of the weight is reached. */

@@ -7,6 +7,7 @@
 // commands per period.
 
 import type { Tick } from '../../node/contract.ts';
+import { distinct, type Series } from '../spool/series.ts';
 import type { Outcome } from './commands.ts';
 
 /** Probability of a false alarm for a load that is not in phase. */
@@ -31,19 +32,16 @@ export type PhaseLock = {
  * The client region that is most in phase; null where none is. sends: by intended times, which need not be wall-clock
  * times.
  */
-export function phaseLock(
-  sends: readonly Pick<Outcome, 'region' | 'intendedMs'>[],
-  periodMs: number,
-): PhaseLock | null {
+export function phaseLock(sends: Series<Pick<Outcome, 'region' | 'intendedMs'>>, periodMs: number): PhaseLock | null {
   let most: PhaseLock | null = null;
-  const regions = [...new Set(sends.map(({ region }) => region))];
+  const regions = distinct(sends.map(({ region }) => region));
   for (const region of regions) {
     const phases = sends
       .filter((send) => send.region === region)
       .map(({ intendedMs }) => (2 * Math.PI * intendedMs) / periodMs);
     if (phases.length < FEWEST) continue;
-    for (let harmonic = 1; harmonic <= HARMONICS; harmonic++) {
-      const strength = meanLength(phases, harmonic);
+    for (const [index, strength] of meanLengths(phases).entries()) {
+      const harmonic = index + 1;
       const shiftMs = (periodMs * strength) / (2 * harmonic);
       const byChance = regions.length * HARMONICS * Math.exp(-phases.length * strength * strength);
       if (byChance < ALPHA && shiftMs >= LEAST_SHIFT * periodMs && shiftMs > (most?.shiftMs ?? 0))
@@ -53,13 +51,20 @@ export function phaseLock(
   return most;
 }
 
-function meanLength(phases: readonly number[], harmonic: number): number {
-  let [x, y] = [0, 0];
-  for (const phase of phases) {
-    x += Math.cos(harmonic * phase);
-    y += Math.sin(harmonic * phase);
-  }
-  return Math.hypot(x, y) / phases.length;
+/** For each harmonic. One follows from the one before by a rotation, which costs a tenth of a sine. */
+function meanLengths(phases: Series<number>): Float64Array {
+  const [xs, ys] = [new Float64Array(HARMONICS), new Float64Array(HARMONICS)];
+  phases.forEach((phase) => {
+    const [cos, sin] = [Math.cos(phase), Math.sin(phase)];
+    for (let index = 0, x = cos, y = sin; index < HARMONICS; index++) {
+      xs[index]! += x;
+      ys[index]! += y;
+      const turned = x * cos - y * sin;
+      y = x * sin + y * cos;
+      x = turned;
+    }
+  });
+  return xs.map((x, index) => Math.hypot(x, ys[index]!) / phases.length);
 }
 
 /**
@@ -67,7 +72,7 @@ function meanLength(phases: readonly number[], harmonic: number): number {
  * closed loop.
  */
 export function phaseLockReason(
-  sends: readonly Pick<Outcome, 'region' | 'intendedMs'>[],
+  sends: Series<Pick<Outcome, 'region' | 'intendedMs'>>,
   tick: Tick,
   closed: boolean,
 ): string | null {

@@ -2,6 +2,7 @@
 // all of them. The figures have the same names as those of the run.
 
 import type { Plan, RegionRow } from '../kinds.ts';
+import type { Series } from '../spool/series.ts';
 import { count, latenciesOf } from './commands.ts';
 import type { Outcome } from './commands.ts';
 
@@ -10,24 +11,25 @@ export function clientRegionsOf({ load: { clients } }: Pick<Plan, 'load'>): read
 }
 
 /** One row for each client region, in the order of the plan. */
-export function regionRows(plan: Plan, population: readonly Outcome[]): readonly RegionRow[] {
-  return clientRegionsOf(plan).map((region) => {
-    const outcomes = population.filter((outcome) => outcome.region === region);
-    const commit = latenciesOf(outcomes, 'intendedMs');
-    const service = latenciesOf(outcomes, 'sentMs');
-    return {
-      region,
-      metrics: {
-        'commit.p50': commit.percentile(0.5),
-        'commit.p90': commit.percentile(0.9),
-        'commit.p99': commit.percentile(0.99),
-        'commit.max': commit.max(),
-        'commit.mean': commit.mean(),
-        'service.p50': service.percentile(0.5),
-        'service.p99': service.percentile(0.99),
-        samples: count(commit.size),
-        errors: count(outcomes.filter(({ outcome }) => outcome === 'fail' || outcome === 'unknown').length),
-      },
-    };
-  });
+export function regionRows(plan: Plan, population: Series<Outcome>): readonly RegionRow[] {
+  return clientRegionsOf(plan).map((region) => ({
+    region,
+    metrics: figuresOfSome(population.filter((outcome) => outcome.region === region)),
+  }));
+}
+
+export function figuresOfSome(outcomes: Series<Outcome>): RegionRow['metrics'] {
+  const commit = latenciesOf(outcomes, 'intendedMs');
+  const service = latenciesOf(outcomes, 'sentMs');
+  return {
+    'commit.p50': commit.percentile(0.5),
+    'commit.p90': commit.percentile(0.9),
+    'commit.p99': commit.percentile(0.99),
+    'commit.max': commit.max(),
+    'commit.mean': commit.mean(),
+    'service.p50': service.percentile(0.5),
+    'service.p99': service.percentile(0.99),
+    samples: count(commit.size),
+    errors: count(outcomes.filter(({ outcome }) => outcome === 'fail' || outcome === 'unknown').length),
+  };
 }

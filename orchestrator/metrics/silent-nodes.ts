@@ -57,6 +57,13 @@ export class SilentNodes {
     });
   }
 
+  /** How far the last member that runs is behind the newest commit; null where no node reports commits. */
+  behind(): number | null {
+    const runs = this.#configuration.members.filter((node) => this.#running.has(node));
+    const slots = runs.map((node) => this.#reached.get(node) ?? 0);
+    return this.#lastSlot === 0 || slots.length === 0 ? null : this.#lastSlot - Math.min(...slots);
+  }
+
   #commit(node: NodeId, slot: number, atMs: number): void {
     const running = this.#running.get(node);
     if (slot > (this.#reached.get(node) ?? 0)) {

@@ -8,7 +8,7 @@ export function missedThresholds(
   thresholds: Plan['thresholds'],
   metrics: { readonly [name: string]: Figure },
 ): readonly string[] {
-  return thresholds.flatMap(({ metric, below, above }) => {
+  return thresholds.flatMap(({ metric, below, above, orNone }) => {
     const figure = metrics[metric];
     const value = figure?.value ?? null;
     const wanted = [below === undefined ? [] : [`below ${below}`], above === undefined ? [] : [`above ${above}`]]
@@ -17,6 +17,7 @@ export function missedThresholds(
     const unit = figure === undefined || figure.unit === '' ? '' : ` ${figure.unit}`;
     const expected = `expected ${wanted}${unit}`;
     if (figure === undefined) return [`${metric}: there is no such figure, ${expected}`];
+    if (orNone === true && value === null && figure.bound === '=') return [];
     if (figure.bound === 'failed') return [`${metric} falls on failed commands, ${expected}`];
     if (value === null) return [`${metric} has no value: nothing to measure, ${expected}`];
     if (figure.bound === '>' && below === undefined && above !== undefined && value >= above) return [];

@@ -152,6 +152,11 @@ const node: Measurement = {
     integer('down', '1, a millisecond after it went down; only then: in a query with another field, it ends the line'),
     integer('commit_slot', 'last slot that it committed, at the first commit of each second; written after the run'),
     integer('behind', 'slots that another node had committed by then, and this one had not; written after the run'),
+    integer(
+      'pending',
+      'slots that stood in its log until then and were not committed, at the first commit of each second; written ' +
+        'after the run',
+    ),
     float('clock_error_ms', 'ms', 'wall clock − true time; absent where clocks are perfect'),
     float('cpu_pct', '%', 'of one core, since the report before'),
     integer('rss_bytes', 'resident memory', 'bytes'),

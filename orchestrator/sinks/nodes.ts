@@ -28,6 +28,8 @@ export class NodePoints {
   readonly #began = new Map<NodeId, { readonly life: number; readonly atMs: number }>();
   readonly #meters = new Map<string, Meter>();
   readonly #committedSecond = new Map<NodeId, number>();
+  /** The last slot that a node has placed. */
+  readonly #placedTo = new Map<NodeId, number>();
   readonly #flushes = new Map<NodeId, { readonly second: number; slowestMs: number }>();
   #newestSlot = 0;
   readonly #clockNs = new Map<NodeId, number>();
@@ -50,6 +52,9 @@ export class NodePoints {
         return null;
       case 'action':
         this.#turned(event);
+        return null;
+      case 'placed':
+        this.#placedTo.set(event.node, event.at.slot);
         return null;
       case 'committed':
         this.#committed(event);
@@ -120,7 +125,11 @@ export class NodePoints {
     const second = Math.floor(atMs / 1000);
     if (this.#committedSecond.get(node) === second) return;
     this.#committedSecond.set(node, second);
-    this.#emit('node', this.#tags(node), nsOf(atMs), { commit_slot: slot, behind: this.#newestSlot - slot });
+    this.#emit('node', this.#tags(node), nsOf(atMs), {
+      commit_slot: slot,
+      behind: this.#newestSlot - slot,
+      pending: Math.max(0, (this.#placedTo.get(node) ?? 0) - slot + 1),
+    });
   }
 
   #traffic(event: LabEvent & { readonly type: 'traffic' }): Spent {

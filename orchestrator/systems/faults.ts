@@ -12,6 +12,7 @@ export function missedBy(action: Action, isShaped: boolean): string | null {
   if (action.type === 'clock') return 'reads the clock of the machine, which the lab does not change';
   if (action.type === 'disk') return 'writes to the disk of the machine, which the lab does not change';
   if (action.type === 'reconfigure') return 'changes its members by its own tools alone';
+  if (action.type === 'transfer') return 'hands its leadership over by its own tools alone';
   if (action.type !== 'crash') return null;
   if (action.during !== undefined) return 'does not tell when it flushes';
   return action.disk === 'torn-tail' || action.disk === 'flip-bit'

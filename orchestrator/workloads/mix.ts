@@ -3,15 +3,17 @@
 
 import type { KeyOperation } from '../../node/contract.ts';
 import { percent } from '../units.ts';
+import { type Sizes, sizesSchema, valueDraws } from './values.ts';
 
 export const MIX_SHAPE = {
   /** The share of gets. */
   reads: percent.default(20),
   /** The share of compare-and-sets. All other operations are puts. */
   cas: percent.default(0),
+  value: sizesSchema.optional(),
 };
 
-type Mix = { readonly reads: number; readonly cas: number };
+type Mix = { readonly reads: number; readonly cas: number; readonly value?: Sizes | undefined };
 
 export function sharesFit({ reads, cas }: Mix): boolean {
   return reads + cas <= 100;
@@ -21,24 +23,25 @@ export const SHARES_PROBLEM = { path: ['cas'], error: 'reads and cas are more th
 
 /** keyOf makes the first random draw of each operation. */
 export function* mixedOperations(
-  { reads, cas }: Mix,
+  { reads, cas, value: sizes }: Mix,
   client: number,
   random: () => number,
   keyOf: () => string,
 ): Generator<KeyOperation, never> {
   /** What this client last wrote, which is its best guess for a cas. */
   const written = new Map<string, string>();
+  const valueOf = valueDraws(sizes, random);
   for (let count = 1; ; count++) {
     const key = keyOf();
     const draw = random() * 100;
-    const value = `c${client}.${count}`;
     if (draw < reads) {
       yield { type: 'get', key };
     } else {
+      const value = valueOf(`c${client}.${count}`);
       yield draw < reads + cas
         ? { type: 'cas', key, expect: written.get(key) ?? null, value }
         : { type: 'put', key, value };
-      written.set(key, value);
+      if (cas > 0) written.set(key, value);
     }
   }
 }

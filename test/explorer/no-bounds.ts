@@ -8,6 +8,7 @@ export const NO_BOUNDS: Bounds = {
   wipes: 0,
   slowDisks: 0,
   duplicates: false,
+  together: 1,
   atOnce: [],
   timers: 0,
   clockMs: 0,

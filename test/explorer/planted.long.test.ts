@@ -42,9 +42,10 @@ function explore(
 const SMALL: readonly (readonly [protocol: string, error: string, check: string, plants: readonly Plant[]])[] = [
   ['raft', 'the vote is forgotten at a restart', 'one-leader-per-epoch', RAFT_PLANTS],
   ['raft', 'a vote leaves before it is durable', 'one-leader-per-epoch', RAFT_PLANTS],
-  ['paxos', 'a minority decides', 'durability', PAXOS_PLANTS],
+  ['raft', 'what an earlier leader has verified is acknowledged to the next one', 'redundancy', RAFT_PLANTS],
+  ['paxos', 'a minority decides', 'redundancy', PAXOS_PLANTS],
   ['paxos', 'phase 1 asks one acceptor too few', 'durability', PAXOS_PLANTS],
-  ['stick', 'report: a minority of reports is enough', 'prefix-agreement', STICK_PLANTS],
+  ['stick', 'report: a minority of reports is enough', 'redundancy', STICK_PLANTS],
 ];
 
 test.each(SMALL)('%s: %s, which violates %s', async (protocol, error, check, plants) => {
@@ -77,7 +78,7 @@ test('what was found is told again from its file, and not where the error is gon
   const again = await explore('paxos', ['--replay', file], plant === undefined ? [] : [plant]);
   expect([again.code, again.output]).toEqual([
     1,
-    expect.stringMatching(/after 7 steps:[^]*commits .* c1:1[^]*✗ prefix-agreement/),
+    expect.stringMatching(/after 3 steps:[^]*commits .* c1:1[^]*✗ redundancy/),
   ]);
   const gone = await explore('paxos', ['--replay', file], []);
   expect([gone.code, gone.output]).toEqual([

@@ -105,6 +105,7 @@ const CASES: readonly (readonly [title: string, protocol: AnyProtocol, asked: As
   ['a toy that forks', tellingBeforeDurable(toy), { bounds: { commands: 2, crashes: 1, timers: 1 }, depth: 8 }],
   ['a slow disk', tellingBeforeDurable(toy), { bounds: { crashes: 1, slowDisks: 1 }, depth: 8 }],
   ['raft', named('raft'), { bounds: { timers: 1, crashes: 1 }, depth: 10 }],
+  ['messages in one turn', named('raft'), { bounds: { timers: 1, crashes: 1, together: 2 }, depth: 9 }],
   ['paxos', named('paxos'), { bounds: { timers: 1, crashes: 1 }, depth: 9 }],
   ['yasp', named('yasp'), { bounds: { timers: 1, crashes: 1 }, depth: 7 }],
   [

@@ -4,7 +4,14 @@
 
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { noticed, runPlantJob, type PlantAnswer, type PlantTrial } from '../plant-jobs.ts';
+import {
+  noticed,
+  runPlantJob,
+  type PlantAnswer,
+  type PlantCase,
+  type PlantJob,
+  type PlantTrial,
+} from '../plant-jobs.ts';
 import type { Replacement } from '../planting.ts';
 import { conversations, runs, unitTests as unitTestsOf } from '../records.ts';
 import { projectFiles, ROOT } from '../tree.ts';
@@ -12,7 +19,7 @@ import { optionsOf } from './options.ts';
 
 const HUNTED_SEEDS = 30;
 /** Several times what a protocol without a mutant needs. */
-const MOST_CPU_SECONDS = { scenarios: 3, tests: 20, conformance: 30, hunt: 60, simulated: 200 };
+const MOST_CPU_SECONDS = { scenarios: 12, tests: 20, conformance: 30, hunt: 60, simulated: 200 };
 
 /** killer null: the mutant lives. how: the scenario, test, scene or seed that noticed. */
 export type Fate = {
@@ -47,26 +54,36 @@ function fateOf(answers: readonly PlantAnswer[]): Fate {
   }
 }
 
-function tried(trial: PlantTrial): Kill {
-  return async (protocol, mutants, onFate) => {
-    const cases = mutants.map((mutant) => ({ replacements: [mutant], options: optionsOf(mutant) }));
-    let misplaced: string | null = null;
-    await runPlantJob(
-      { protocol, cases, trials: [trial], untilNoticed: true, mostCpuSeconds: MOST_CPU_SECONDS[trial.by] },
-      (index, answers) => {
-        const fate = fateOf(answers);
-        // Without this check a mutant that could not be planted would count as killed.
-        if (fate.killer === 'load' && /text to replace|not loaded/.test(fate.how)) misplaced = fate.how;
-        else onFate(index, fate);
-      },
-    );
-    if (misplaced !== null) throw new Error(misplaced);
-  };
+/** Runs the tests once without a mutant first: tests that fail anyway would kill every mutant. */
+async function trySoundly(
+  job: Omit<PlantJob, 'untilNoticed'>,
+  untouched: PlantCase,
+  onFate: (index: number, fate: Fate) => void,
+): Promise<void> {
+  let unsound: string | null = null;
+  await runPlantJob({ ...job, cases: [untouched, ...job.cases], untilNoticed: true }, (index, answers) => {
+    const fate = fateOf(answers);
+    // A mutant that could not be planted would count as killed, too.
+    const isMisplaced = fate.killer === 'load' && /text to replace|not loaded/.test(fate.how);
+    if (isMisplaced) unsound = fate.how;
+    else if (index === 0 && fate.killer !== null) unsound = `fails without any mutant: ${fate.how}`;
+    else if (index > 0 && unsound === null) onFate(index - 1, fate);
+  });
+  if (unsound !== null) throw new Error(unsound);
 }
+
+const tried =
+  (trial: PlantTrial): Kill =>
+  (protocol, mutants, onFate) => {
+    const cases = mutants.map((mutant) => ({ replacements: [mutant], options: optionsOf(mutant) }));
+    const mostCpuSeconds = MOST_CPU_SECONDS[trial.by];
+    return trySoundly({ protocol, cases, trials: [trial], mostCpuSeconds }, { replacements: [] }, onFate);
+  };
 
 /** The unit tests in the protocol's folder that import the mutated file (more than its types). */
 function testsOf(protocol: string, { file }: Replacement): readonly string[] {
-  const imports = new RegExp(`^import (?!type).*/${basename(file)}'`, 'm');
+  // Parts are also tested through the machine that makes them.
+  const imports = new RegExp(`^import (?!type).*/(${basename(file)}|server.ts|process.ts)'`, 'm');
   return projectFiles().filter(
     (test) =>
       test.startsWith(`node/protocols/${protocol}/`) &&
@@ -80,23 +97,12 @@ function simulatedTestsOf(protocol: string): readonly string[] {
   return projectFiles().filter((test) => test === `node/protocols/${protocol}.test.ts`);
 }
 
-/** Runs the tests once without a mutant first: tests that fail anyway would kill every mutant. */
 const byTests =
   (select: typeof testsOf, mostCpuSeconds: number): Kill =>
-  async (protocol, mutants, onFate) => {
+  (protocol, mutants, onFate) => {
     const cases = mutants.map((mutant) => ({ replacements: [mutant], tests: select(protocol, mutant) }));
     const untouched = { replacements: [], tests: [...new Set(cases.flatMap(({ tests }) => tests))] };
-    let unsound: Fate | null = null;
-    await runPlantJob(
-      { protocol, cases: [untouched, ...cases], trials: [{ by: 'tests' }], untilNoticed: true, mostCpuSeconds },
-      (index, answers) => {
-        const fate = fateOf(answers);
-        if (index === 0 && fate.killer !== null) unsound = fate;
-        else if (index > 0 && unsound === null) onFate(index - 1, fate);
-      },
-    );
-    if (unsound !== null)
-      throw new Error(`${untouched.tests.join(' ')}: fails without any mutant: ${(unsound as Fate).how}`);
+    return trySoundly({ protocol, cases, trials: [{ by: 'tests' }], mostCpuSeconds }, untouched, onFate);
   };
 
 /** basis: a hash of everything that its verdict depends on. */

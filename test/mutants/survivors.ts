@@ -1,34 +1,11 @@
 // Mutants that no check can kill, and why.
 
+import { type Explained, survivor } from './explained.ts';
+import { MORE_SURVIVORS } from './more-survivors.ts';
 import type { Mutant } from './mutate.ts';
 
-export type Explained = {
-  /** Below node/protocols/. */
-  readonly file: string;
-  /** The statement, which tells this change from the same one elsewhere in the file. */
-  readonly code: string;
-  readonly from: string;
-  readonly to: string;
-  readonly why: string;
-};
-
-const survivor = (file: string, code: string, from: string, to: string, why: string): Explained => ({
-  file,
-  code,
-  from,
-  to,
-  why,
-});
-
 export const SURVIVORS: readonly Explained[] = [
-  survivor(
-    'raft/membership.ts',
-    'if (latest === null || latest.slot <= before || latest.slot > this.commitIndex) return;',
-    'latest.slot <= before',
-    'latest.slot < before',
-    'equivalent: a configuration that was committed before is settled already or was followed by C_new; settling it ' +
-      'again sets the same values',
-  ),
+  ...MORE_SURVIVORS,
   survivor(
     'raft/configurations.ts',
     'return this.all.length < before;',
@@ -53,79 +30,11 @@ export const SURVIVORS: readonly Explained[] = [
     'equivalent: the place before the first one is empty and counts as index 0, and no message has a lower index',
   ),
   survivor(
-    'raft/elections.ts',
-    "if (leftMs > CLOCK_RESOLUTION_MS) this.env.setTimer('election', leftMs);",
-    'leftMs > CLOCK_RESOLUTION_MS',
-    'leftMs >= CLOCK_RESOLUTION_MS',
-    'harmless: a timer that is early by exactly the resolution of the clock is set again for a hundredth of a ' +
-      'millisecond',
-  ),
-  survivor(
-    'raft/options.ts',
-    'const automatic = leastMs <= DEFAULT_TIMEOUT_MS[0] ? DEFAULT_TIMEOUT_MS : ([leastMs, 2 * leastMs] as const);',
-    'leastMs <= DEFAULT_TIMEOUT_MS[0]',
-    'leastMs < DEFAULT_TIMEOUT_MS[0]',
-    'equivalent: with 150 ms both branches are [150, 300]',
-  ),
-  survivor(
     'raft/progress.ts',
     'if (acknowledged > 0) this.inFlight.splice(0, acknowledged);',
     'acknowledged > 0',
     'acknowledged >= 0',
     'equivalent: removing none of them changes nothing',
-  ),
-  survivor(
-    'raft/replication.ts',
-    'if (!reply.success) return;',
-    'if (!reply.success) return;',
-    ';',
-    'equivalent: a refusal has no matchIndex, so it commits nothing, and it does not advance a joining node',
-  ),
-  survivor(
-    'raft/replication.ts',
-    'if (reply.matchIndex > this.commitIndex) this.commitByCounting();',
-    'reply.matchIndex > this.commitIndex',
-    'reply.matchIndex >= this.commitIndex',
-    'equivalent: an acknowledgement of committed entries completes no majority for later ones',
-  ),
-  survivor(
-    'raft/replication.ts',
-    'while (known < entries.length && log.termAt(prevLogIndex + known + 1) === entries[known]?.term) known++;',
-    'known < entries.length',
-    'known <= entries.length',
-    'equivalent: beyond the last entry of the message the term is undefined, which termAt never returns (it gives 0 ' +
-      'beyond the log)',
-  ),
-  survivor(
-    'raft/server.ts',
-    'for (let index = 1; index <= this.log.lastIndex; index++) this.place(index);',
-    'index <= this.log.lastIndex',
-    'index < this.log.lastIndex',
-    'place only informs the checks of the lab: after a restart they hear of one entry fewer, and the protocol does ' +
-      'the same',
-  ),
-  survivor(
-    'raft/server.ts',
-    'if (bytes > this.batchLimitBytes || this.log.lastIndex - this.commitIndex >= MAX_UNCOMMITTED) ' +
-      "this.env.reject(command.id, 'busy');",
-    'this.log.lastIndex - this.commitIndex >= MAX_UNCOMMITTED',
-    'this.log.lastIndex - this.commitIndex > MAX_UNCOMMITTED',
-    'harmless: a limit on memory of 16,384 entries is reached one entry later',
-  ),
-  survivor(
-    'raft/state.ts',
-    'assert(from > this.commitIndex, `${this.env.self} would remove the committed entry ${from}`);',
-    'from > this.commitIndex',
-    'from >= this.commitIndex',
-    'an assertion: it never fails in a correct protocol, so a weaker one changes nothing; the checks notice the ' +
-      'planted errors that it would stop',
-  ),
-  survivor(
-    'raft/state.ts',
-    'if (this.commitIndex > before) this.committedAfter(before);',
-    'this.commitIndex > before',
-    'this.commitIndex >= before',
-    'equivalent: committedAfter does nothing when no slot was committed between the two',
   ),
   survivor(
     'paxos/acceptor.ts',
@@ -142,14 +51,14 @@ export const SURVIVORS: readonly Explained[] = [
     "equivalent: a ballot belongs to one proposer, so another proposer's is never equal",
   ),
   survivor(
-    'paxos/candidacy.ts',
+    'paxos/scout.ts',
     "if (complete.length > 0) this.env.send(complete, { type: 'prepare', ballot, from: beyond });",
     'complete.length > 0',
     'complete.length >= 0',
     'equivalent: a message to no receivers is not sent',
   ),
   survivor(
-    'paxos/process.ts',
+    'paxos/candidacy.ts',
     'if (ballot > this.acceptor.promised && ballot > this.proposer.ballot) this.lose();',
     'ballot > this.proposer.ballot',
     'ballot >= this.proposer.ballot',
@@ -157,18 +66,12 @@ export const SURVIVORS: readonly Explained[] = [
       'already',
   ),
   survivor(
-    'paxos/learning.ts',
-    "if (this.others.length > 0) this.env.sendBeforeDurable(this.others, this.progressMessage('decided'));",
-    'this.others.length > 0',
-    'this.others.length >= 0',
+    'paxos/commander.ts',
+    'if (this.membership.others.length > 0) this.env.sendBeforeDurable(this.membership.others, ' +
+      "this.progressMessage('decided'));",
+    'this.membership.others.length > 0',
+    'this.membership.others.length >= 0',
     'equivalent: a message to no receivers is not sent',
-  ),
-  survivor(
-    'paxos/options.ts',
-    'const automatic = leastMs <= DEFAULT_TIMEOUT_MS[0] ? DEFAULT_TIMEOUT_MS : ([leastMs, 2 * leastMs] as const);',
-    'leastMs <= DEFAULT_TIMEOUT_MS[0]',
-    'leastMs < DEFAULT_TIMEOUT_MS[0]',
-    'equivalent: at this value both branches give the same range',
   ),
   survivor(
     'paxos/promises.ts',
@@ -192,26 +95,12 @@ export const SURVIVORS: readonly Explained[] = [
     'harmless: when the time limit is reached exactly, it gives up one period earlier',
   ),
   survivor(
-    'paxos/compaction.ts',
-    'if (++fetching.idle > IDLE_TICKS) this.fetching = null;',
-    '++fetching.idle > IDLE_TICKS',
-    '++fetching.idle >= IDLE_TICKS',
-    'harmless: an idle transfer is given up one period earlier',
-  ),
-  survivor(
-    'paxos/process.ts',
+    'paxos/commander.ts',
     "if (to.length > 0) this.env.sendBeforeDurable(to, { type: 'propose', ballot, decidedTo: " +
       'this.learner.decidedTo, values: page });',
     'to.length > 0',
     'to.length >= 0',
     'equivalent: a message to no receivers is not sent',
-  ),
-  survivor(
-    'paxos/proposer.ts',
-    'while (this.inFlight.size < this.window) {',
-    'this.inFlight.size < this.window',
-    'this.inFlight.size <= this.window',
-    'equivalent: the window equals alpha, and no slot is open beyond alpha undecided ones',
   ),
   survivor(
     'paxos/membership.ts',
@@ -236,26 +125,12 @@ export const SURVIVORS: readonly Explained[] = [
     'equivalent: all callers have a change without a slot, and a waiting configuration is set to the same value again',
   ),
   survivor(
-    'paxos/membership.ts',
+    'paxos/commander.ts',
     "if (told.length > 0 && this.proposer.phase === 'established') this.env.sendBeforeDurable(told, " +
       "this.progressMessage('decided'));",
     'told.length > 0',
     'told.length >= 0',
     'equivalent: a message to no receivers is not sent',
-  ),
-  survivor(
-    'paxos/compaction.ts',
-    'if (this.serving !== null && this.serving.at < first) this.serving = null;',
-    'this.serving.at < first',
-    'this.serving.at <= first',
-    'harmless: a node that needs only the last slot of a state gets a newer state instead',
-  ),
-  survivor(
-    'paxos/compaction.ts',
-    'if (this.serving !== null && ++this.serving.idle > IDLE_TICKS) this.serving = null;',
-    '++this.serving.idle > IDLE_TICKS',
-    '++this.serving.idle >= IDLE_TICKS',
-    'harmless: a state that nobody asks for is dropped one period earlier',
   ),
   survivor(
     'paxos/learner.ts',
@@ -265,7 +140,7 @@ export const SURVIVORS: readonly Explained[] = [
     'equivalent: it stores the value that is already there',
   ),
   survivor(
-    'paxos/learning.ts',
+    'paxos/process.ts',
     'if (values.length > 0) this.decide(values);',
     'values.length > 0',
     'values.length >= 0',
@@ -277,14 +152,6 @@ export const SURVIVORS: readonly Explained[] = [
     'decided.length > 0',
     'decided.length >= 0',
     'equivalent: deciding no values changes nothing',
-  ),
-  survivor(
-    'paxos/messages.ts',
-    "&& isNatural(message['count']) && message['count'] > 0 && message['count'] <= MAX_PARTS && " +
-      "isNatural(message['part']) && message['part'] < message['count'];",
-    "message['count'] > 0",
-    "message['count'] >= 0",
-    'equivalent: the number of a part is below the count, so a count of 0 has no valid part',
   ),
   survivor(
     'paxos/options.ts',
@@ -301,14 +168,14 @@ export const SURVIVORS: readonly Explained[] = [
     'equivalent: this size replaces a refused one and is never used, because quorums with a problem are not compared',
   ),
   survivor(
-    'paxos/process.ts',
+    'paxos/commander.ts',
     'const page = end < 0 ? alike : alike.slice(0, end);',
     'end < 0',
     'end <= 0',
     'equivalent: the first value has the same members as itself, so the index is never 0',
   ),
   survivor(
-    'paxos/process.ts',
+    'paxos/candidacy.ts',
     'if (ballot > this.acceptor.promised && ballot > this.proposer.ballot) this.lose();',
     'ballot > this.acceptor.promised',
     'ballot >= this.acceptor.promised',
@@ -316,24 +183,25 @@ export const SURVIVORS: readonly Explained[] = [
   ),
   survivor(
     'paxos/process.ts',
-    "if (this.others.length > 0) this.env.send(this.others, { type: 'gossip', decidedTo: this.learner.decidedTo, " +
-      'asks: this.change !== null });',
-    'this.others.length > 0',
-    'this.others.length >= 0',
+    'if (this.membership.others.length > 0) this.env.send(this.membership.others, ' +
+      "{ type: 'gossip', decidedTo: this.learner.decidedTo, " +
+      'asks: this.membership.change !== null });',
+    'this.membership.others.length > 0',
+    'this.membership.others.length >= 0',
     'equivalent: a message to no receivers is not sent',
   ),
   survivor(
     'paxos/process.ts',
-    'if (this.preparedMs <= overdueMs) this.prepareOthers();',
-    'this.preparedMs <= overdueMs',
-    'this.preparedMs < overdueMs',
+    'if (this.scout.preparedMs <= overdueMs) this.scout.prepareOthers();',
+    'this.scout.preparedMs <= overdueMs',
+    'this.scout.preparedMs < overdueMs',
     'harmless: when the time limit is reached exactly, it asks again one period later',
   ),
   survivor(
     'paxos/process.ts',
-    'if (this.preparedMs <= overdueMs) this.prepareMissing();',
-    'this.preparedMs <= overdueMs',
-    'this.preparedMs < overdueMs',
+    'if (this.scout.preparedMs <= overdueMs) this.scout.prepareMissing();',
+    'this.scout.preparedMs <= overdueMs',
+    'this.scout.preparedMs < overdueMs',
     'harmless: when the time limit is reached exactly, it asks again one period later',
   ),
   survivor(
@@ -418,9 +286,9 @@ export const SURVIVORS: readonly Explained[] = [
   ),
   survivor(
     'stick/ack.ts',
-    'if (round <= this.promised.round || round <= this.lastProposed || this.leaderOf(round) !== env.self) return;',
-    'round <= this.lastProposed',
-    'round < this.lastProposed',
+    'round <= this.state.lastProposed ||',
+    'round <= this.state.lastProposed',
+    'round < this.state.lastProposed',
     'equivalent: a node that proposes promises its own ballot in the same write, so the comparison before this one ' +
       'stops it already',
   ),
@@ -455,7 +323,7 @@ export const SURVIVORS: readonly Explained[] = [
       'replaced in the chain',
   ),
   survivor(
-    'stick/rounds.ts',
+    'stick/entries.ts',
     'if (entries.length === 0) return;',
     'if (entries.length === 0) return;',
     ';',
@@ -468,12 +336,15 @@ function squeezed(code: string): string {
   return code.replaceAll(/\s+/g, '').replaceAll(/,(?=[)\]}]|$)/g, '');
 }
 
+const isMeant = (known: string, text: string) =>
+  known.endsWith('…') ? squeezed(text).startsWith(squeezed(known.slice(0, -1))) : squeezed(text) === squeezed(known);
+
 /** A long statement has several lines, of which a mutant knows its own. */
 export function isOf(known: Explained, { file, code, from, to }: Mutant): boolean {
   return (
     file === `/node/protocols/${known.file}` &&
-    squeezed(from) === squeezed(known.from) &&
-    squeezed(to) === squeezed(known.to) &&
+    isMeant(known.from, from) &&
+    isMeant(known.to, to) &&
     squeezed(known.code).includes(squeezed(code))
   );
 }

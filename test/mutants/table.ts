@@ -30,7 +30,7 @@ const short = (text: string) => {
 };
 
 /** Does nothing take the place of what was removed? */
-const isRemoval = ({ kind }: Mutant) => kind === 'guard dropped' || kind === 'persist deleted';
+const isRemoval = ({ kind }: Mutant) => /deleted|dropped/.test(kind);
 
 /** For a line of progress. */
 export function inWords({ mutant, fate }: Omit<Tried, 'killers'>): string {

@@ -1,5 +1,6 @@
 // The errors to plant, by protocol.
 
+import { CCF_PLANTS } from './ccf.ts';
 import { PAXOS_PLANTS } from './paxos.ts';
 import type { Plant } from './plant.ts';
 import { RAFT_PLANTS } from './raft.ts';
@@ -11,4 +12,5 @@ export const PLANTS: { readonly [protocol: string]: readonly Plant[] } = {
   paxos: PAXOS_PLANTS,
   stick: STICK_PLANTS,
   yasp: YASP_PLANTS,
+  ccf: CCF_PLANTS,
 };

@@ -33,12 +33,36 @@ export const NODE_PLANTS: readonly NodePlant[] = [
   {
     error: 'the mark of the last life is forgotten before its log is durable again',
     file: '/node/host/disk.ts',
-    from: 'const durable = durableBytes(settings.folder, inode) ?? 0;',
+    from: 'const durable = durableBytes(settings.folder, identity) ?? 0;',
     to:
-      'const durable = durableBytes(settings.folder, inode) ?? 0; ' +
-      'new DurableMark(settings.folder).set(inode, found.end);',
+      'const durable = durableBytes(settings.folder, identity) ?? 0; ' +
+      'new DurableMark(settings.folder).set(identity, found.end);',
     tests: POWER_FAILURE,
     failing: 'entries are durable before they are used ["append",1]',
+  },
+  {
+    error: 'a compaction drops what was persisted after it began',
+    file: '/node/host/disk.ts',
+    from: 'for (const text of textsOf(queue.slice(compaction.covered))) compaction.since.push(text);',
+    to: 'if (compaction.file !== null) compaction.since.push(...textsOf(queue));',
+    tests: POWER_FAILURE,
+    failing: 'whenever the power fails during a compaction',
+  },
+  {
+    error: 'a compacted log takes flushes before its name is durable',
+    file: '/node/host/compaction.ts',
+    from: 'await finished((done) => fs.fsync(folderFd, done));',
+    to: '',
+    tests: POWER_FAILURE,
+    failing: 'whenever the power fails during a compaction',
+  },
+  {
+    error: 'a compacted log is used although a crash came before its first flush',
+    file: '/node/host/compaction.ts',
+    from: 'return first?.sequence === 1 && recordAt(log, first.end)?.sequence === 2;',
+    to: 'return first?.sequence === 1;',
+    tests: POWER_FAILURE,
+    failing: 'whenever the power fails during a compaction',
   },
   {
     error: 'the folder above a new one is not flushed',

@@ -8,7 +8,7 @@ export const PAXOS_PLANTS: readonly Plant[] = [
     error: 'a node that lost its disk votes at once',
     scenario: 'lost-disk',
     file: '/node/protocols/paxos/process.ts',
-    from: 'if (this.env.diskLost === true) this.beginRecovery();',
+    from: 'if (this.env.diskLost === true) this.recovery.begin();',
     to: '',
   },
   {
@@ -18,15 +18,15 @@ export const PAXOS_PLANTS: readonly Plant[] = [
     beyondHunts:
       'needs five nodes, and a candidate whose voter loses its disk and recovers with the leader before the other ' +
       'promises arrive',
-    from: 'if (this.mayCountForgotten) this.campaignAnew();',
-    to: 'if (false) this.campaignAnew();',
+    from: 'if (this.recovery.mayCountForgotten) this.candidacy.campaignAnew();',
+    to: 'if (false) this.candidacy.campaignAnew();',
   },
   {
     error: 'an acceptor that hears its leader promises to others',
     scenario: 'missed-leader',
-    file: '/node/protocols/paxos/process.ts',
+    file: '/node/protocols/paxos/candidacy.ts',
     beyondHunts: 'no safety claim is violated: it costs elections, which `lab conform` notices',
-    from: 'if (ballot > this.acceptor.promised && from !== this.detector.leader && this.hasLeader()) return;',
+    from: 'if (ballot > this.acceptor.promised && from !== this.detector.leader && this.hasLeader()) return false;',
     to: '',
   },
   {
@@ -124,17 +124,17 @@ export const PAXOS_PLANTS: readonly Plant[] = [
     beyondHunts:
       'needs a crash of the candidate during that flush, promises that arrive nevertheless, and the same ' +
       'ballot again after the restart',
-    from: '    this.prepare(this.env.self);\n    this.prepareOthers();',
-    to: '    this.prepareOthers();\n    this.prepare(this.env.self);',
+    from: '    this.scout.prepare(this.env.self);\n    this.scout.prepareOthers();',
+    to: '    this.scout.prepareOthers();\n    this.scout.prepare(this.env.self);',
   },
   {
     error: 'a proposer continues in a ballot that a higher one has replaced',
-    file: '/node/protocols/paxos/learning.ts',
+    file: '/node/protocols/paxos/process.ts',
     scenario: 'superseded',
     beyondHunts:
       'needs a proposer that learns of a decision in a higher ballot before it knows of that ballot, and a ' +
       'learner that has a vote of the lower ballot in that slot',
-    from: 'if (!this.proposer.settle(value)) this.lose();',
+    from: 'if (!this.proposer.settle(value)) this.candidacy.lose();',
     to: 'this.proposer.settle(value);',
   },
   {
@@ -207,7 +207,7 @@ export const PAXOS_PLANTS: readonly Plant[] = [
   },
   {
     error: 'a learner takes its vote of another ballot for the decision',
-    file: '/node/protocols/paxos/learning.ts',
+    file: '/node/protocols/paxos/process.ts',
     scenario: 'other-ballot-decided',
     beyondHunts:
       'needs an acceptor that received the proposal of a deposed leader alone, misses that of the next leader, ' +
@@ -217,14 +217,14 @@ export const PAXOS_PLANTS: readonly Plant[] = [
   },
   {
     error: 'a learner that counts accepts takes its vote of another ballot for the decision',
-    file: '/node/protocols/paxos/learning.ts',
+    file: '/node/protocols/paxos/process.ts',
     scenario: 'broadcast-other-ballot',
     options: { learners: 'broadcast' },
     beyondHunts:
       'needs an acceptor that received the proposal of a deposed leader alone, misses that of the next leader, ' +
       'and hears of a quorum of accepts',
-    from: 'if (vote?.ballot === message.ballot) values.push(vote);',
-    to: 'if (vote !== undefined) values.push(vote);',
+    from: 'votes.filter((vote) => vote.ballot === message.ballot)',
+    to: 'votes',
   },
   {
     error: 'a late accept of a lower ballot counts for the higher one',
@@ -284,5 +284,22 @@ export const PAXOS_PLANTS: readonly Plant[] = [
     beyondHunts: 'needs a proposer of an earlier ballot, and new members of which none has promised',
     from: ' || !this.hasPromises(members)) return null;',
     to: ') return null;',
+  },
+  {
+    error: 'a restarted node takes its latest acceptances for what was decided before',
+    scenario: 'restored-order',
+    file: '/node/protocols/paxos/process.ts',
+    beyondHunts: 'no correct proposer asks to accept anything else in a decided slot: the conversation forges it',
+    from: 'for (let slot = this.learner.decidedTo + 1; slot <= entry.decidedTo; slot++) {',
+    to:
+      'for (const value of entry.values) this.acceptor.store(entry.ballot, value); ' +
+      'for (let slot = this.learner.decidedTo + 1; slot <= entry.decidedTo; slot++) {',
+  },
+  {
+    error: 'promises for the last ballot count for the next one',
+    scenario: 'play',
+    file: '/node/protocols/paxos/promises.ts',
+    from: 'this.pages.clear();',
+    to: '',
   },
 ];

@@ -27,7 +27,7 @@ export const STICK_PLANTS: readonly Plant[] = [
     error: 'report: a report promises nothing',
     scenario: 'promise',
     file: '/node/protocols/stick/report.ts',
-    from: '    this.promise({ round, leader: env.address(leader) });\n',
+    from: '    this.state.promiseDurably({ round, leader: env.address(leader) });\n',
     to: '',
   },
   {
@@ -47,10 +47,10 @@ export const STICK_PLANTS: readonly Plant[] = [
     beyondHunts:
       'needs a crash during a flush of a few milliseconds, and a ProtoConsensus of a lower round that arrives ' +
       'after it',
-    from: 'this.send(leader, { report: { round, accepted: this.head, ...recovery } });',
+    from: 'this.state.send(leader, { report: { round, accepted: this.state.head, ...recovery } });',
     to:
-      'if (leader === env.self) this.send(leader, { report: { round, accepted: this.head } }); else ' +
-      'env.sendBeforeDurable(leader, { report: { round, accepted: this.head } });',
+      'if (leader === env.self) this.state.send(leader, { report: { round, accepted: this.state.head } }); else ' +
+      'env.sendBeforeDurable(leader, { report: { round, accepted: this.state.head } });',
   },
   {
     error: 'report: what was accepted is lost at a restart',
@@ -75,7 +75,7 @@ export const STICK_PLANTS: readonly Plant[] = [
     scenario: 'durability',
     file: '/node/protocols/stick/report.ts',
     beyondHunts: 'needs a crash during a flush of a few milliseconds, of a voter that the majority depends on',
-    from: 'this.send(from, { vote: { round: proto.round',
+    from: 'this.state.send(from, { vote: { round: proto.round',
     to: 'this.env.sendBeforeDurable(from, { vote: { round: proto.round',
   },
   {
@@ -85,8 +85,8 @@ export const STICK_PLANTS: readonly Plant[] = [
     beyondHunts:
       'needs a crash of the leader during that flush, a majority that depends on its own vote, and a next ' +
       'leader that receives reports from none of the other voters',
-    from: 'this.send(unionOf(joint).filter((id) => id !== env.self), { protoconsensus: proposal });',
-    to: 'env.sendBeforeDurable(unionOf(joint).filter((id) => id !== env.self), { protoconsensus: proposal });',
+    from: 'this.state.send(this.state.others, { protoconsensus: proposal });',
+    to: 'env.sendBeforeDurable(this.state.others, { protoconsensus: proposal });',
   },
   {
     error: 'report: the own vote counts before it is durable',
@@ -103,8 +103,8 @@ export const STICK_PLANTS: readonly Plant[] = [
     beyondHunts:
       'needs a leader that crashes and restarts within its round, while votes for its first proposal are in ' +
       'transit',
-    from: 'round <= this.promised.round || !this.hasVote) return;',
-    to: 'round < this.promised.round || !this.hasVote) return;',
+    from: 'round <= this.state.promised.round || !this.state.hasVote) return;',
+    to: 'round < this.state.promised.round || !this.state.hasVote) return;',
   },
   {
     error: 'report: a leader continues a lower ProtoConsensus when a fetch fails',
@@ -112,7 +112,7 @@ export const STICK_PLANTS: readonly Plant[] = [
     file: '/node/protocols/stick/report.ts',
     explore: threeRounds('variant=report'),
     beyondHunts: 'needs a leader that is told of a head which it lacks and cannot fetch in time',
-    from: 'if (isBelow(this.head, highest)) return false;',
+    from: 'if (highest !== undefined && isBelow(this.state.head, highest)) return false;',
     to: '',
   },
   {
@@ -121,7 +121,7 @@ export const STICK_PLANTS: readonly Plant[] = [
     file: '/node/protocols/stick/report.ts',
     explore: threeRounds('variant=report'),
     beyondHunts: 'needs a value that a majority voted for, while none of the nodes that report in time has it',
-    from: 'haveMajorities(this.jointAt(this.chain.length), counts)',
+    from: 'haveMajorities(this.state.activeConfigurations, counts)',
     to: '(reports?.by.length ?? 0) > 0',
   },
   {
@@ -129,7 +129,7 @@ export const STICK_PLANTS: readonly Plant[] = [
     scenario: 'two-ballots',
     file: '/node/protocols/stick/report.ts',
     beyondHunts: 'needs two proposals of one leader in one round, which a leader makes only if it restarts in between',
-    from: '(!isMine && !isBelow(this.head, proto))',
+    from: '(!isMine && !isBelow(this.state.head, proto))',
     to: 'false',
   },
   {
@@ -138,7 +138,7 @@ export const STICK_PLANTS: readonly Plant[] = [
     file: '/node/protocols/stick/report.ts',
     explore: threeRounds('variant=report'),
     beyondHunts: 'needs a ProtoConsensus that arrives after the reports of a later round',
-    from: 'isBelow(proto, this.promised) || ',
+    from: 'isBelow(proto, this.state.promised) || ',
     to: '',
   },
   {
@@ -155,12 +155,12 @@ export const STICK_PLANTS: readonly Plant[] = [
     file: '/node/protocols/stick/report.ts',
     beyondHunts: 'no safety claim is violated: late votes are counted with the next Consensus',
     from: 'if (vote !== null && ',
-    to: 'if (vote !== null && vote.round === this.round && ',
+    to: 'if (vote !== null && vote.round === this.rounds.round && ',
   },
   {
     error: 'report: a leader proposes nothing after a lost Consensus',
     scenario: 'quiet',
-    file: '/node/protocols/stick/leading.ts',
+    file: '/node/protocols/stick/entries.ts',
     beyondHunts: 'no safety claim is violated: the next command makes up for it',
     from: 'returned === null && chain.length === confirmed)',
     to: 'returned === null)',
@@ -170,15 +170,15 @@ export const STICK_PLANTS: readonly Plant[] = [
     scenario: 'clock-jump',
     file: '/node/protocols/stick/rounds.ts',
     beyondHunts: 'no safety claim is violated: promises for rounds far ahead only keep the node from voting until then',
-    from: '!this.isActiveMember || !this.hasHeardMajority(clockRound)',
-    to: '!this.isActiveMember',
+    from: '!this.state.isActiveMember || !this.hasHeardMajority(clockRound)',
+    to: '!this.state.isActiveMember',
   },
   {
     error: 'report: a crashed leader also costs the next round',
     scenario: 'leader-down',
     file: '/node/protocols/stick/report.ts',
     beyondHunts: 'no safety claim is violated: the nodes enter a round late',
-    from: "    env.setAlarm('hello', round * this.times.roundMs + this.times.countMs);\n",
+    from: "    env.setAlarm('hello', round * this.state.times.roundMs + this.state.times.countMs);\n",
     to: '',
   },
   {
@@ -186,13 +186,13 @@ export const STICK_PLANTS: readonly Plant[] = [
     scenario: 'quiet',
     file: '/node/protocols/stick/report.ts',
     beyondHunts: 'no safety claim is violated: the nodes say hello instead',
-    from: 'env.sendBeforeDurable(this.others, { idle: { round, confirmed: this.confirmedRef } });',
+    from: 'env.sendBeforeDurable(this.state.others, { idle: { round, confirmed: this.state.confirmedRef } });',
     to: '',
   },
   {
     error: 'entries are proposed again',
     scenario: 'forwards',
-    file: '/node/protocols/stick/rounds.ts',
+    file: '/node/protocols/stick/batches.ts',
     beyondHunts: 'no claim is violated: a command that is in the chain twice is applied once',
     from: '      if (this.chain.ids.has(command.id)) continue;\n',
     to: '',
@@ -200,9 +200,9 @@ export const STICK_PLANTS: readonly Plant[] = [
   {
     error: 'entries are forwarded only once',
     scenario: 'forwards',
-    file: '/node/protocols/stick/rounds.ts',
+    file: '/node/protocols/stick/entries.ts',
     beyondHunts: 'no claim is violated: clients repeat the command, and it is forwarded again',
-    from: '      this.forward(this.batch(this.pending.values()), clockRound);\n',
+    from: '      this.forward(this.batches.of(this.state.pending.values()), clockRound);\n',
     to: '',
   },
   {
@@ -211,7 +211,7 @@ export const STICK_PLANTS: readonly Plant[] = [
     file: '/node/protocols/stick/report.ts',
     explore: threeRounds('variant=report', 'fastPath=true'),
     beyondHunts: 'needs the fast path, and a leader that skipped a round',
-    from: 'this.head.round === round - 1 && ',
+    from: 'this.state.head.round === round - 1 && ',
     to: '',
   },
   {
@@ -231,8 +231,8 @@ export const STICK_PLANTS: readonly Plant[] = [
     beyondHunts:
       'needs majorities of old and new members without a common node, which changes of one member hardly ever ' +
       'have',
-    from: 'each.length <= Math.max(length, confirmed)',
-    to: 'each.length <= confirmed',
+    from: 'each.round <= Math.max(round, confirmed)',
+    to: 'each.round <= confirmed',
   },
   {
     error: 'a majority of one configuration is enough',
@@ -251,7 +251,7 @@ export const STICK_PLANTS: readonly Plant[] = [
     file: '/node/protocols/stick/ack.ts',
     explore: threeRounds('variant=ack'),
     beyondHunts: 'needs a ProtoConsensus of a lower round that arrives after the votes of a higher round',
-    from: '    this.promise(proto);\n',
+    from: '    this.state.promise(proto);\n',
     to: '',
   },
   {
@@ -270,7 +270,7 @@ export const STICK_PLANTS: readonly Plant[] = [
     scenario: 'ack-promise',
     file: '/node/protocols/stick/ack.ts',
     beyondHunts: 'needs a Consensus that arrives after the votes of a later round',
-    from: '    if (isBelow(proto, this.promised)) {\n      this.publication = null;\n      return;\n    }\n',
+    from: '    if (isBelow(proto, this.state.promised)) {\n      this.publication = null;\n      return;\n    }\n',
     to: '',
   },
   {
@@ -279,7 +279,7 @@ export const STICK_PLANTS: readonly Plant[] = [
     scenario: 'ack-durability',
     file: '/node/protocols/stick/ack.ts',
     beyondHunts: 'needs a crash during a flush of a few milliseconds, of a node that the majority depends on',
-    from: 'this.send(from, { ack: {',
+    from: 'this.state.send(from, { ack: {',
     to: '(from === env.self ? env.send : env.sendBeforeDurable)(from, { ack: {',
   },
   {
@@ -295,7 +295,7 @@ export const STICK_PLANTS: readonly Plant[] = [
   {
     error: 'a membership change ignores keepLeaders',
     scenario: 'membership-keep-leaders',
-    file: '/node/protocols/stick/leading.ts',
+    file: '/node/protocols/stick/membership.ts',
     beyondHunts:
       'needs a change of members that gives the next rounds other leaders, and proposals of the old and the ' +
       'new leader',
@@ -306,7 +306,7 @@ export const STICK_PLANTS: readonly Plant[] = [
     error: 'ack: a membership change considers one round too few',
     options: { variant: 'ack' },
     scenario: 'ack-keep-leaders',
-    file: '/node/protocols/stick/leading.ts',
+    file: '/node/protocols/stick/membership.ts',
     beyondHunts:
       'needs a change of members that changes the leader of exactly the last round whose leader should be kept',
     from: 'next <= round + env.options.keepLeaders',
@@ -319,7 +319,79 @@ export const STICK_PLANTS: readonly Plant[] = [
     beyondHunts:
       'needs copies of a Consensus that a majority has only by fetching it, and a next leader that hears from ' +
       'none of them',
-    from: 'if (taken.length > 0) this.accept(keep, taken);',
-    to: 'if (taken.length > 0) { this.accept(keep, taken); this.confirmTo(this.chain.length); }',
+    from: 'if (taken.length > 0) this.state.accept(keep, taken);',
+    to: 'if (taken.length > 0) { this.state.accept(keep, taken); this.state.confirmTo(this.state.chain.length); }',
+  },
+  {
+    error: 'report: promises made ahead are durable for one round only',
+    scenario: 'promises-ahead',
+    file: '/node/protocols/stick/state.ts',
+    beyondHunts:
+      'needs a crash soon after a report, and a ProtoConsensus of a lower round that arrives after the restart',
+    from: 'promised: last > ballot.round ? this.promisedAhead : ballot',
+    to: 'promised: ballot',
+  },
+  {
+    error: 'a shortened log forgets the promise',
+    scenario: 'compact',
+    file: '/node/protocols/stick/state.ts',
+    beyondHunts:
+      'needs a crash between the compaction and the next promise, and a ProtoConsensus of a lower round that ' +
+      'arrives after it',
+    from: 'promised: isBelow(promised, promisedAhead) ? promisedAhead : promised',
+    to: 'promised: NO_BALLOT',
+  },
+  {
+    error: 'a shortened log forgets what is not decided yet',
+    scenario: 'compact',
+    file: '/node/protocols/stick/state.ts',
+    from: 'consensuses.length === 0 ? []',
+    to: 'consensuses.length >= 0 ? []',
+  },
+  {
+    error: 'a late copy of a membership change is carried out again after a snapshot',
+    scenario: 'compact-membership',
+    file: '/node/protocols/stick/chain.ts',
+    beyondHunts: 'needs a forward that arrives two compactions late, after another change has undone the first',
+    from: 'new Set(changes.map(({ id }) => id))',
+    to: 'new Set()',
+  },
+  {
+    error: 'a snapshot does not name the nodes that lost their disks',
+    scenario: 'compact-returns',
+    file: '/node/protocols/stick/chain.ts',
+    beyondHunts:
+      'needs reports of a node from before its loss that arrive after its recovery, at a leader that restarted',
+    from: 'this.returns = [...returns];',
+    to: 'this.returns = [];',
+  },
+  {
+    error: 'a snapshot forgets the members',
+    scenario: 'compact-membership',
+    file: '/node/protocols/stick/state.ts',
+    from: 'this.configurations.all = configurations;',
+    to: '',
+  },
+  {
+    error: 'a received snapshot is not on disk',
+    scenario: 'snapshot',
+    file: '/node/protocols/stick/catch-up.ts',
+    from: 'this.env.checkpoint(this.state.summary());',
+    to: '',
+  },
+  {
+    error: 'a node that needs forgotten consensuses gets no answer',
+    scenario: 'snapshot',
+    file: '/node/protocols/stick/catch-up.ts',
+    from: 'if (round < chain.refAt(chain.forgotten).round)',
+    to: 'if (round < 0)',
+  },
+  {
+    error: 'lost parts of a snapshot are not asked for again',
+    scenario: 'snapshot',
+    file: '/node/protocols/stick/catch-up.ts',
+    beyondHunts: 'no safety claim is violated: the transfer is given up after a while, and begins anew',
+    from: 'if (again !== null) this.#askParts(again.to, again.fetch);',
+    to: '',
   },
 ];

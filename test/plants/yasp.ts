@@ -125,6 +125,25 @@ export const YASP_PLANTS: readonly Plant[] = [
     to: 'if (this.mayLead(this.round)) this.leading.begin(this.round);',
   },
   {
+    error: 'a compacted log loses the promise',
+    scenario: 'compacted-promise',
+    file: '/node/protocols/yasp/safe/consensus-handler.ts',
+    beyondHunts:
+      'needs a compaction between a promise and the values of that round, then a crash, and a leader of a lower round',
+    from: "{ type: 'promise', round: this.promised },",
+    to: '',
+  },
+  {
+    error: 'a compacted log loses acceptances',
+    scenario: 'compacted-acceptance',
+    file: '/node/protocols/yasp/safe/consensus-handler.ts',
+    beyondHunts:
+      'needs a compaction while a quorum depends on a value that is not committed there, a crash, and a leader that ' +
+      'hears from no other node of that quorum',
+    from: "...[...rounds].map(([round, values]) => ({ type: 'accept', round, committed: 0, values }) as const),",
+    to: '',
+  },
+  {
     error: 'fewer promises than a quorum are enough',
     file: '/node/protocols/yasp/safe/leader-handler.ts',
     from: 'next === null).length >= this.quorum',
@@ -147,5 +166,19 @@ export const YASP_PLANTS: readonly Plant[] = [
       'if (gather.next !== null) this.read(from);\n    else if ([...this.pages.values()].filter((next) => next === ' +
       'null).length >= this.quorum)',
     to: 'if (this.pages.size >= this.quorum)',
+  },
+  {
+    error: 'gathers of an earlier round count for the next one',
+    scenario: 'play-quorum',
+    file: '/node/protocols/yasp/safe/leader-handler.ts',
+    from: 'this.pages.clear();',
+    to: '',
+  },
+  {
+    error: 'a leader that leads again takes values of its earlier round for proposed',
+    scenario: 'play',
+    file: '/node/protocols/yasp/safe/leader-handler.ts',
+    from: 'this.flights.clear();',
+    to: '',
   },
 ];

@@ -1,11 +1,11 @@
 // The acceptor: it promises ballots and accepts values. It never accepts below its promise. Each answer is sent after
 // the record that it depends on was persisted, so it leaves when that record is on disk.
 
-import type { Env, NodeId } from '../../contract.ts';
+import type { NodeId } from '../../contract.ts';
+import { pageOf } from '../../kit/pages.ts';
 import type { Learner } from './learner.ts';
-import { countThatFits, rangesOf } from './messages.ts';
-import type { Entry, Message } from './messages.ts';
-import type { Options } from './options.ts';
+import { type Message, rangesOf } from './messages.ts';
+import type { PaxosEnv } from './options.ts';
 import type { Proposal, Vote } from './values.ts';
 import { sameValue, valueOf } from './values.ts';
 
@@ -13,7 +13,7 @@ import { sameValue, valueOf } from './values.ts';
 const PAGE = 1024;
 
 export class Acceptor {
-  readonly env: Env<Message, Entry, Options>;
+  readonly env: PaxosEnv;
   readonly learner: Learner;
   /** The highest ballot promised. Durable. */
   promised = 0;
@@ -25,7 +25,7 @@ export class Acceptor {
   /** Acceptances of this turn: each proposer gets one message with all of them. */
   accepts = new Map<NodeId, { readonly ballot: number; readonly slots: number[] }>();
 
-  constructor(env: Env<Message, Entry, Options>, learner: Learner) {
+  constructor(env: PaxosEnv, learner: Learner) {
     this.env = env;
     this.learner = learner;
   }
@@ -86,7 +86,7 @@ export class Acceptor {
       for (const ranges of rangesOf(slots, this.env.maxMessageBytes))
         this.env.send(to, { type: 'accept', ballot, slots: ranges });
     }
-    this.accepts.clear();
+    if (this.accepts.size > 0) this.accepts.clear();
   }
 
   /** Also called at the start, with what an earlier life accepted. */
@@ -129,9 +129,9 @@ export class Acceptor {
       const vote = decided === undefined ? this.votes.get(slot) : { ...decided, ballot: null };
       if (vote !== undefined) votes.push(vote);
     }
-    const count = votes.length === 0 ? 0 : countThatFits(votes, 0, this.env.maxMessageBytes);
-    const next = votes[count]?.slot ?? (slot <= this.lastSlot ? slot : null);
-    return { type: 'promise', ballot, from, next, compactedTo, votes: votes.slice(0, count) };
+    const page = pageOf(votes, this.env.maxMessageBytes);
+    const next = votes[page.length]?.slot ?? (slot <= this.lastSlot ? slot : null);
+    return { type: 'promise', ballot, from, next, compactedTo, votes: page };
   }
 }
 

@@ -2,8 +2,7 @@
 
 import type { Advice, Election, Facts } from '../../contract.ts';
 import { majorityOf } from '../../kit/quorum.ts';
-import { resolve, settledOptions, DEFAULTS } from './options.ts';
-import type { Options } from './options.ts';
+import { DEFAULTS, type Options, resolve, settledOptions } from './options.ts';
 
 /** Heartbeats in the shortest timeout. */
 const HEARTBEATS = 3;

@@ -1,9 +1,18 @@
 // Who may propose: which commands a process takes, when it begins a ballot, and how it reacts to a higher one.
+// The options `leader`, `backoff` and `allAboard` choose among the rules. Nothing here is durable. Safety needs only
+// that a new ballot lies above this node's promise; all else serves progress.
 
-import type { Command, NodeId } from '../../contract.ts';
-import { BALLOT_STEP, ballotAbove, numberOf } from './messages.ts';
-import { FIRST_LATE_BALLOT } from './quorums.ts';
-import { State } from './state.ts';
+import type { Command, NodeId, Reconfigure } from '../../contract.ts';
+import type { Acceptor } from './acceptor.ts';
+import type { Configurations } from './configurations.ts';
+import type { FailureDetector } from './failure-detector.ts';
+import type { Learner } from './learner.ts';
+import type { Membership } from './membership.ts';
+import { BALLOT_STEP, ballotAbove, type Nack, numberOf } from './messages.ts';
+import type { PaxosEnv, Settings } from './options.ts';
+import type { Proposer } from './proposer.ts';
+import { FIRST_LATE_BALLOT, type Quorums } from './quorums.ts';
+import type { Scout } from './scout.ts';
 
 /**
  * How often the back-off may double. It has to become long enough for every member to complete both phases in turn:
@@ -13,21 +22,105 @@ const MAX_DOUBLINGS = 6;
 /** Length of a fixed back-off, in periods. */
 const FIXED_PERIODS = 3;
 
-export abstract class Candidacy extends State {
+export class Candidacy {
+  readonly env: PaxosEnv;
+  readonly options: Settings;
+  readonly quorums: Quorums;
+  readonly configurations: Configurations;
+  readonly learner: Learner;
+  readonly acceptor: Acceptor;
+  readonly proposer: Proposer;
+  readonly detector: FailureDetector;
+  readonly membership: Membership;
+  readonly scout: Scout;
+  /** The highest ballot seen in any message. */
+  highestBallot = 0;
+  /** The first slot of the last page that the candidate of the promised ballot has asked for. */
+  lastAskedPage = 0;
+  /** Ticks without progress after slot `stuckAt`, while a later slot has a value and no proposer is heard. */
+  stuckTicks = 0;
+  stuckAt = 0;
+  backingOff = false;
+  duels = 0;
+  /** Whether an early ballot has failed, so that this process uses ordinary quorums until it restarts. */
+  allAboardFailed = false;
+
+  constructor(
+    parts: Pick<
+      Candidacy,
+      | 'env'
+      | 'options'
+      | 'quorums'
+      | 'configurations'
+      | 'learner'
+      | 'acceptor'
+      | 'proposer'
+      | 'detector'
+      | 'membership'
+      | 'scout'
+    >,
+  ) {
+    this.env = parts.env;
+    this.options = parts.options;
+    this.quorums = parts.quorums;
+    this.configurations = parts.configurations;
+    this.learner = parts.learner;
+    this.acceptor = parts.acceptor;
+    this.proposer = parts.proposer;
+    this.detector = parts.detector;
+    this.membership = parts.membership;
+    this.scout = parts.scout;
+  }
+
+  /** Whether there is one distinguished proposer, which is replaced when it fails. */
+  get isElected(): boolean {
+    return this.options.leader.mode === 'stable' || this.options.leader.mode === 'roundRobin';
+  }
+
+  get isStableLeader(): boolean {
+    return this.options.leader.mode === 'stable' && this.proposer.phase === 'established';
+  }
+
+  get takesCommands(): boolean {
+    const { mode, node } = this.options.leader;
+    return (
+      (mode === 'any' && this.membership.isMember && this.acceptor.recovery === null) ||
+      this.proposer.phase === 'established' ||
+      (mode === 'fixed' && node === this.env.self)
+    );
+  }
+
   submit(command: Command): void {
     if (this.proposer.owned.has(command.id)) return;
     if (!this.takesCommands)
       this.env.reject(
         command.id,
-        this.election.mode === 'any' ? 'no-quorum' : 'not-leader',
+        this.options.leader.mode === 'any' ? 'no-quorum' : 'not-leader',
         this.detector.leader ?? undefined,
       );
     else if (!this.proposer.enqueue(command)) this.env.reject(command.id, 'busy');
   }
 
+  reconfigure(command: Command<Reconfigure>): void {
+    const { latest } = this.configurations;
+    if (this.membership.change?.command.id === command.id || latest.change?.id === command.id) return;
+    if (!this.takesCommands || (this.isElected && this.proposer.phase !== 'established'))
+      this.env.reject(command.id, 'not-leader', this.detector.leader ?? undefined);
+    else this.membership.begin(command);
+  }
+
+  // Beginning a ballot
+
+  start(isNew: boolean): void {
+    this.highestBallot = this.acceptor.promised;
+    const { mode, node } = this.options.leader;
+    if (node === this.env.self && (mode === 'fixed' || isNew)) this.campaign();
+    else this.waitForLeader();
+  }
+
   /** Begins phase 1 in a new ballot, or repeats it in the current one if no higher ballot was seen. */
   campaign(): void {
-    if (!this.isMember || this.acceptor.recovery !== null) {
+    if (!this.membership.isMember || this.acceptor.recovery !== null) {
       this.waitForLeader();
       return;
     }
@@ -37,70 +130,25 @@ export abstract class Candidacy extends State {
       if (this.isElected) this.detector.leader = null;
     }
     // This node promises first, so that the ballot is durable before any prepare leaves.
-    this.prepare(this.env.self);
-    this.prepareOthers();
+    this.scout.prepare(this.env.self);
+    this.scout.prepareOthers();
     this.waitForLeader();
+  }
+
+  campaignAnew(): void {
+    this.proposer.lose();
+    this.campaign();
   }
 
   nextBallot(): number {
     const above = Math.max(this.highestBallot, this.acceptor.promised);
-    const ballot = ballotAbove(above, this.number);
+    const number = numberOf(this.env.self) ?? 0;
+    const ballot = ballotAbove(above, number);
     const early = this.quorums.isEarly(ballot) && !this.allAboardFailed;
     return early || !this.options.allAboard
       ? ballot
-      : ballotAbove(Math.max(above, FIRST_LATE_BALLOT - BALLOT_STEP), this.number);
+      : ballotAbove(Math.max(above, FIRST_LATE_BALLOT - BALLOT_STEP), number);
   }
-
-  /** In an early ballot of `allAboard`, the proposer's own promise is a phase-1 quorum. */
-  prepareOthers(): void {
-    const own = this.configurations.all.every(({ members }) => members.includes(this.env.self));
-    if (own && this.quorums.isEarly(this.proposer.ballot)) return;
-    for (const member of this.configurations.members) if (member !== this.env.self) this.prepare(member);
-  }
-
-  prepare(acceptor: NodeId): void {
-    const page = this.proposer.pageFor(acceptor);
-    if (page === null) return;
-    this.preparedMs = this.env.now();
-    if (acceptor === this.env.self) this.acceptor.prepare(acceptor, this.proposer.ballot, page);
-    else this.env.send(acceptor, { type: 'prepare', ballot: this.proposer.ballot, from: page });
-  }
-
-  /**
-   * An acceptor whose promise is complete would hear nothing until phase 1 ends. It could then start an election while
-   * the candidate still reads the pages of others. While pages arrive, it is therefore asked for the slots beyond.
-   */
-  prepareBeyond(): void {
-    const { ballot, promises } = this.proposer;
-    const { beyond } = promises;
-    if (beyond === this.preparedBeyond) return;
-    this.preparedBeyond = beyond;
-    const complete = this.configurations.members.filter(
-      (member) => member !== this.env.self && promises.isComplete(member),
-    );
-    if (complete.length > 0) this.env.send(complete, { type: 'prepare', ballot, from: beyond });
-  }
-
-  /** Called when a higher ballot is seen. */
-  lose(): void {
-    if (this.isPassive) return;
-    if (this.quorums.isEarly(this.proposer.ballot)) this.allAboardFailed = true;
-    this.proposer.lose();
-    if (this.election.mode === 'any') {
-      if (this.hasWork) this.backOff();
-    } else if (this.election.mode === 'fixed') this.campaign();
-    else this.becomeFollower('not-leader');
-  }
-
-  becomeFollower(reason: 'not-leader' | 'no-quorum'): void {
-    if (this.detector.leader === this.env.self) this.detector.leader = null;
-    this.waitForLeader();
-    for (const command of this.proposer.drop()) this.env.reject(command.id, reason, this.detector.leader ?? undefined);
-    this.giveUpChange('not-leader');
-  }
-
-  /** Gives up a membership change that this node has not proposed yet. */
-  abstract giveUpChange(reason: 'busy' | 'no-quorum' | 'not-leader'): void;
 
   /**
    * Sets the time after which this node campaigns. Under roundRobin, the next node in order waits one timeout, the one
@@ -108,7 +156,7 @@ export abstract class Candidacy extends State {
    */
   waitForLeader(): void {
     if (!this.isElected) return;
-    if (this.election.mode === 'stable') {
+    if (this.options.leader.mode === 'stable') {
       this.detector.wait(null);
       return;
     }
@@ -120,11 +168,160 @@ export abstract class Candidacy extends State {
     this.detector.wait(after === 0 ? members.length : after);
   }
 
+  // Giving it up
+
+  /**
+   * A node that refuses because of its own ballot has only missed this leader, and the others have promised it nothing.
+   * The leader then goes on in a higher ballot, which takes one round trip.
+   */
+  onNack(from: NodeId, { promised }: Nack): void {
+    this.highestBallot = Math.max(this.highestBallot, promised);
+    if (promised <= this.proposer.ballot) return;
+    const wasMissed = this.isStableLeader && promised % BALLOT_STEP === numberOf(from);
+    if (wasMissed && this.hearsQuorum(Infinity)) this.campaignAnew();
+    else this.lose();
+  }
+
+  /** Called when a higher ballot is seen. */
+  lose(): void {
+    if (this.proposer.isPassive) return;
+    if (this.quorums.isEarly(this.proposer.ballot)) this.allAboardFailed = true;
+    this.proposer.lose();
+    if (this.options.leader.mode === 'any') {
+      if (this.hasWork) this.backOff();
+    } else if (this.options.leader.mode === 'fixed') this.campaign();
+    else this.becomeFollower('not-leader');
+  }
+
+  stepDown(): void {
+    this.proposer.lose();
+    this.becomeFollower('no-quorum');
+  }
+
+  becomeFollower(reason: 'not-leader' | 'no-quorum'): void {
+    if (this.detector.leader === this.env.self) this.detector.leader = null;
+    this.waitForLeader();
+    for (const command of this.proposer.drop()) this.env.reject(command.id, reason, this.detector.leader ?? undefined);
+    this.membership.giveUpChange('not-leader');
+  }
+
+  /** Called once per period in phase 2. A leader that no quorum answers steps down for one that has a quorum. */
+  keepsBallot(): boolean {
+    if (this.isElected && !this.hearsQuorum(Infinity)) {
+      this.stepDown();
+      return false;
+    }
+    const { ballot } = this.proposer;
+    return !(
+      this.quorums.isEarly(ballot) &&
+      this.fallBackToMajorities(this.options.leader.mode === 'any' || this.hearsQuorum(ballot))
+    );
+  }
+
+  /** Whether a phase-2 quorum for this ballot answers this leader. */
+  hearsQuorum(ballot: number): boolean {
+    const { members } = this.configurations.at(this.learner.decidedTo + 1);
+    return this.quorums.phase2(ballot, members, (member) => this.detector.hears(member));
+  }
+
+  /**
+   * Ends the early ballots of `allAboard` if an acceptor does not answer, and campaigns with ordinary quorums. Returns
+   * whether it did.
+   */
+  fallBackToMajorities(hearsAll: boolean): boolean {
+    const sinceMs = this.proposer.waitingSinceMs;
+    if (hearsAll && (sinceMs === null || this.env.now() - sinceMs < this.options.timeoutMs[0])) return false;
+    this.allAboardFailed = true;
+    this.proposer.lose();
+    this.campaign();
+    return true;
+  }
+
+  // Other proposers
+
+  /** Returns false if the candidate is to be ignored, because there is a leader. */
+  heardCandidate(from: NodeId, ballot: number, slot: number): boolean {
+    this.highestBallot = Math.max(this.highestBallot, ballot);
+    if (ballot > this.acceptor.promised && from !== this.detector.leader && this.hasLeader()) return false;
+    this.stuckTicks = 0;
+    if (ballot > this.acceptor.promised) this.yieldTo(ballot);
+    // Each new page that the candidate asks for postpones this node's own campaign, or long promises would never end.
+    else if (ballot === this.acceptor.promised && slot > this.lastAskedPage && this.detector.leader === null)
+      this.waitForLeader();
+    if (ballot >= this.acceptor.promised) this.lastAskedPage = slot;
+    return true;
+  }
+
+  /**
+   * Whether there is a stable leader that has its quorum, as far as this node hears. It then promises nothing to
+   * others: a node that only misses this leader would depose it. A leader without its quorum falls silent.
+   */
+  hasLeader(): boolean {
+    return this.isStableLeader || (this.options.leader.mode === 'stable' && this.detector.hearsLeader);
+  }
+
+  /** Gives the candidate of a higher ballot one timeout to become the leader. */
+  yieldTo(ballot: number): void {
+    if (ballot > this.proposer.ballot) this.lose();
+    if (!this.isElected || ballot <= this.detector.leaderBallot) return;
+    this.detector.leader = null;
+    this.waitForLeader();
+  }
+
+  heardProposal(from: NodeId, ballot: number, decidedTo: number): void {
+    this.heardProposer(from, ballot, decidedTo);
+    this.stuckTicks = 0;
+    if (ballot > this.acceptor.promised && ballot > this.proposer.ballot) this.lose();
+  }
+
+  /** Follows a proposer that has completed phase 1, unless this node knows that the proposer was removed. */
+  heardProposer(from: NodeId, ballot: number, decidedTo: number): void {
+    this.highestBallot = Math.max(this.highestBallot, ballot);
+    const { members, latest } = this.configurations;
+    const left =
+      latest.settled && decidedTo <= this.learner.decidedTo && this.membership.isMember && !members.includes(from);
+    if (
+      !this.isElected ||
+      left ||
+      ballot < this.acceptor.promised ||
+      ballot < this.detector.leaderBallot ||
+      from === this.env.self
+    )
+      return;
+    if (ballot > this.proposer.ballot) this.lose();
+    this.detector.follow(from, ballot);
+    this.waitForLeader();
+  }
+
+  // Without a leader
+
+  /** Under `any`, whether there is something to propose, or a slot to finish for another proposer. */
+  get hasWork(): boolean {
+    return this.proposer.hasValues || this.proposer.waiting.size > 0 || this.stuckTicks >= 2;
+  }
+
+  /** Under `any`, whoever has something to propose begins a ballot. */
+  campaignIfAsked(): void {
+    if (this.options.leader.mode === 'any' && this.proposer.hasValues && !this.backingOff && this.proposer.isPassive)
+      this.campaign();
+  }
+
+  /**
+   * Under `any`, some node must finish a slot whose proposer is gone. It campaigns after two periods without progress.
+   */
+  watchStuckSlots(): void {
+    const { decidedTo } = this.learner;
+    const stuck = this.acceptor.lastSlot > decidedTo && decidedTo === this.stuckAt && this.proposer.isPassive;
+    this.stuckTicks = stuck ? this.stuckTicks + 1 : 0;
+    this.stuckAt = decidedTo;
+    if (this.stuckTicks >= 2) this.backOff();
+  }
+
   /** Waits before the next ballot, so that a duelling proposer has time for its two round trips. */
   backOff(): void {
     if (this.backingOff) return;
     this.backingOff = true;
-    this.env.setTimer('backOff', this.backOffPeriods() * this.periodMs);
+    this.env.setTimer('backOff', this.backOffPeriods() * this.detector.periodMs);
   }
 
   backOffPeriods(): number {
@@ -138,41 +335,12 @@ export abstract class Candidacy extends State {
     }
   }
 
-  /**
-   * Whether there is a stable leader that has its quorum, as far as this node hears. It then promises nothing to
-   * others: a node that only misses this leader would depose it. A leader without its quorum falls silent.
-   */
-  hasLeader(): boolean {
-    return this.isStableLeader || (this.election.mode === 'stable' && this.detector.hearsLeader);
+  endBackOff(): void {
+    this.backingOff = false;
+    if (this.hasWork && this.proposer.isPassive) this.campaign();
   }
 
-  get isStableLeader(): boolean {
-    return this.election.mode === 'stable' && this.proposer.phase === 'established';
-  }
-
-  /** Gives the candidate of a higher ballot one timeout to become the leader. */
-  yieldTo(ballot: number): void {
-    if (ballot > this.proposer.ballot) this.lose();
-    if (!this.isElected || ballot <= this.detector.leaderBallot) return;
-    this.detector.leader = null;
-    this.waitForLeader();
-  }
-
-  /** Follows a proposer that has completed phase 1, unless this node knows that the proposer was removed. */
-  heardProposer(from: NodeId, ballot: number, decidedTo: number): void {
-    this.highestBallot = Math.max(this.highestBallot, ballot);
-    const { members, latest } = this.configurations;
-    const left = latest.settled && decidedTo <= this.learner.decidedTo && this.isMember && !members.includes(from);
-    if (
-      !this.isElected ||
-      left ||
-      ballot < this.acceptor.promised ||
-      ballot < this.detector.leaderBallot ||
-      from === this.env.self
-    )
-      return;
-    if (ballot > this.proposer.ballot) this.lose();
-    this.detector.follow(from, ballot);
-    this.waitForLeader();
+  succeeded(): void {
+    this.duels = 0;
   }
 }

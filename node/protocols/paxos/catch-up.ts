@@ -2,12 +2,13 @@
 // node that is behind asks one that is ahead. It asks once per period, and at once after an answer that brought
 // progress. An answer without progress causes no new question, or duplicated messages would multiply.
 
-import type { Env, NodeId } from '../../contract.ts';
+import type { NodeId } from '../../contract.ts';
 import { CatchingUp } from '../../kit/catching-up.ts';
+import { pageOf } from '../../kit/pages.ts';
+import { Repeats } from '../../kit/repeats.ts';
 import type { Learner } from './learner.ts';
-import { countThatFits } from './messages.ts';
-import type { Entry, Learn, Message } from './messages.ts';
-import type { Options } from './options.ts';
+import type { Learn } from './messages.ts';
+import type { PaxosEnv } from './options.ts';
 
 /** The most values in one answer; the size of a message may allow fewer. */
 const PAGE = 1024;
@@ -17,15 +18,16 @@ const PAGE = 1024;
 const PATIENCE = 1;
 
 export class CatchUp {
-  readonly env: Env<Message, Entry, Options>;
+  readonly env: PaxosEnv;
   readonly learner: Learner;
   /** The node that last reported more decided slots than this one knows. */
   ahead: { readonly from: NodeId; readonly to: number } | null = null;
   /** The last slot known to be decided at the last tick. Newer decisions are usually on their way here already. */
   goal = 0;
   pace = new CatchingUp(PAGE, PATIENCE);
+  readonly repeats = new Repeats();
 
-  constructor(env: Env<Message, Entry, Options>, learner: Learner) {
+  constructor(env: PaxosEnv, learner: Learner) {
     this.env = env;
     this.learner = learner;
   }
@@ -39,10 +41,10 @@ export class CatchUp {
   }
 
   answer(from: NodeId, { from: first, most }: Learn): void {
-    const values = this.learner.valuesFrom(first, Math.min(most, PAGE));
+    const values = pageOf(this.learner.valuesFrom(first, Math.min(most, PAGE)), this.env.maxMessageBytes);
     if (values.length === 0) return;
-    const count = countThatFits(values, 0, this.env.maxMessageBytes);
-    this.env.send(from, { type: 'learnReply', decidedTo: this.learner.decidedTo, values: values.slice(0, count) });
+    if (!this.repeats.admit(from, first, first + values.length - 1, this.env.now())) return;
+    this.env.send(from, { type: 'learnReply', decidedTo: this.learner.decidedTo, values });
   }
 
   /** `before` is how far this node knew every slot decided before this answer. */

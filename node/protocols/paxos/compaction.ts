@@ -1,23 +1,21 @@
-// Log compaction and state transfer. After `checkpointEvery` decided slots, the disk is rewritten: it then holds the
-// state of the state machine and the votes above it. Values before the previous checkpoint are forgotten. A node that
-// needs a forgotten value gets the whole state, in parts (kit/transfer.ts).
+// Log compaction and state transfer. When the log has grown long, or after `checkpointEvery` decided slots, it is
+// replaced by the state of the state machine and the votes above it. Values before the previous checkpoint are
+// forgotten. A node that needs a forgotten value gets the whole state, in parts (kit/state-transfer.ts).
 //
 // A promise says up to which slot its sender has forgotten the values. A candidate that knows less has to install a
 // state first: a forgotten slot looks empty in the promise, but is decided.
 
 import type { Json, NodeId, Position } from '../../contract.ts';
-import { Receiving, Sending } from '../../kit/transfer.ts';
-import type { Part } from '../../kit/transfer.ts';
-import type { SlotConfiguration } from './configurations.ts';
-import { Membership } from './membership.ts';
-import type { Entry, Fetch, Learn, StatePart } from './messages.ts';
-import type { Proposal } from './values.ts';
-import { valueOf } from './values.ts';
+import { type Offer, type StatePart, StateTransfer } from '../../kit/state-transfer.ts';
+import type { Acceptor } from './acceptor.ts';
+import type { CatchUp } from './catch-up.ts';
+import type { Configurations, SlotConfiguration } from './configurations.ts';
+import type { Learner } from './learner.ts';
+import type { Entry, Fetch, Learn, StateMessage } from './messages.ts';
+import type { PaxosEnv, Settings } from './options.ts';
+import { type Proposal, valueOf } from './values.ts';
 
-/** Periods without a message after which a transfer is given up, on either side. */
-const IDLE_TICKS = 20;
-
-type Installed = {
+export type Installed = {
   readonly at: Position;
   readonly state: Json;
   readonly configurations: readonly SlotConfiguration[];
@@ -25,54 +23,69 @@ type Installed = {
   readonly returns?: readonly number[];
 };
 
-export abstract class Compaction extends Membership {
+export class Compaction {
+  readonly env: PaxosEnv;
+  readonly options: Settings;
+  readonly configurations: Configurations;
+  readonly learner: Learner;
+  readonly acceptor: Acceptor;
+  readonly catchUp: CatchUp;
+  readonly transfer: StateTransfer;
   /** The slot of the last checkpoint. */
   checkpointAt = 0;
-  serving: { readonly at: number; readonly sending: Sending; idle: number } | null = null;
-  fetching: { from: NodeId; readonly receiving: Receiving; idle: number } | null = null;
 
-  /** Called at the end of a turn, when everything that the turn decided is committed. */
-  compact(): void {
-    const { decidedTo } = this.learner;
-    if (decidedTo - this.checkpointAt < this.options.checkpointEvery) return;
-    const { state, at } = this.env.snapshot();
-    const forgotten = this.checkpointAt;
-    this.rewrite(state, at);
-    this.learner.forget(forgotten);
-    this.acceptor.forget(forgotten);
+  constructor(parts: Pick<Compaction, 'env' | 'options' | 'configurations' | 'learner' | 'acceptor' | 'catchUp'>) {
+    this.env = parts.env;
+    this.options = parts.options;
+    this.configurations = parts.configurations;
+    this.learner = parts.learner;
+    this.acceptor = parts.acceptor;
+    this.catchUp = parts.catchUp;
+    this.transfer = new StateTransfer(this.env);
   }
 
-  /** Replaces the log on disk by the state, the promise, and all values accepted or decided after the state. */
-  rewrite(state: Json, at: Position): void {
+  /** Called when the log has grown long. */
+  compact(): void {
+    if (this.options.checkpointEvery === 'auto') this.shorten();
+  }
+
+  /** Called at the end of a turn, when everything that the turn decided is committed. */
+  keepPace(): void {
+    const { checkpointEvery } = this.options;
+    if (checkpointEvery !== 'auto' && this.learner.decidedTo - this.checkpointAt >= checkpointEvery) this.shorten();
+  }
+
+  shorten(): void {
+    const { state, at } = this.env.snapshot();
+    if (at.slot > this.checkpointAt) {
+      // A node that installs the offered state needs the values that follow.
+      const forgotten = Math.min(this.checkpointAt, this.transfer.offeredSlot ?? Infinity);
+      this.learner.forget(forgotten);
+      this.acceptor.forget(forgotten);
+    }
+    this.env.compact?.(this.shortLog(state, at));
+  }
+
+  /** A log with the state, the promise, and all values accepted or decided after the state. */
+  shortLog(state: Json, at: Position): readonly Entry[] {
     this.checkpointAt = at.slot;
     const { promised, votes } = this.acceptor;
     const ballots = new Map<number, Proposal[]>();
     for (const vote of votes.values()) {
       if (vote.slot <= at.slot || vote.ballot === null) continue;
-      ballots.set(vote.ballot, [...(ballots.get(vote.ballot) ?? []), valueOf(vote)]);
+      const values = ballots.get(vote.ballot) ?? [];
+      values.push(valueOf(vote));
+      ballots.set(vote.ballot, values);
     }
     const learned = [...this.learner.decided.values()].filter(({ slot }) => slot > at.slot);
     const { recovery } = this.acceptor;
-    const entries: Entry[] = [
+    return [
       { type: 'state', ...this.installed(state, at) },
       ...(recovery === null ? [] : [{ type: 'recovery', recovery } as const]),
       { type: 'promise', ballot: promised },
       ...[...ballots].map(([ballot, values]) => ({ type: 'accept', ballot, decidedTo: at.slot, values }) as const),
       ...(learned.length === 0 ? [] : [{ type: 'learned', values: learned } as const]),
     ];
-    this.env.checkpoint(entries);
-  }
-
-  /** Answers with decided values, or with the state if the first of them is forgotten. */
-  onLearn(from: NodeId, learn: Learn): void {
-    const { from: first } = learn;
-    if (first > this.learner.compactedTo) {
-      this.catchUp.answer(from, learn);
-      return;
-    }
-    // An older state would not help this learner.
-    if (this.serving !== null && this.serving.at < first) this.serving = null;
-    this.sendPart(from, this.serve(), 0);
   }
 
   installed(state: Json, at: Position): Installed {
@@ -81,59 +94,35 @@ export abstract class Compaction extends Membership {
     return returns.size === 0 ? installed : { ...installed, returns: [...returns] };
   }
 
-  serve(): Sending {
-    if (this.serving === null) {
-      const { state, at } = this.env.snapshot();
-      this.serving = {
-        at: at.slot,
-        sending: new Sending(JSON.stringify(this.installed(state, at)), this.env.maxMessageBytes),
-        idle: 0,
-      };
-    }
-    this.serving.idle = 0;
-    return this.serving.sending;
+  present(): Offer {
+    const { state, at } = this.env.snapshot();
+    return { slot: at.slot, state: this.installed(state, at) };
   }
 
-  onFetch(from: NodeId, { id, parts }: Fetch): void {
-    const sending = this.serve();
-    if (sending.id !== id) this.sendPart(from, sending, 0);
-    else for (const part of parts) this.sendPart(from, sending, part);
+  /** Answers with decided values, or with the state if the first of them is forgotten. */
+  onLearn(from: NodeId, learn: Learn): void {
+    if (learn.from > this.learner.compactedTo) this.catchUp.answer(from, learn);
+    else this.sendParts(from, [this.transfer.offer(learn.from, () => this.present())]);
   }
 
-  sendPart(to: NodeId, sending: Sending, number: number): void {
-    const part = sending.part(number);
-    if (part !== null) this.env.send(to, { type: 'state', decidedTo: this.learner.decidedTo, ...part });
+  onFetch(from: NodeId, fetch: Fetch): void {
+    this.sendParts(
+      from,
+      this.transfer.answer(fetch, () => this.present()),
+    );
   }
 
-  onState(from: NodeId, message: StatePart): void {
+  sendParts(to: NodeId, parts: readonly StatePart[]): void {
+    const { decidedTo } = this.learner;
+    for (const part of parts) this.env.send(to, { type: 'state', decidedTo, ...part });
+  }
+
+  /** Returns the state once it is whole. */
+  onState(from: NodeId, message: StateMessage): Installed | null {
     this.catchUp.noteProgress(from, message.decidedTo);
-    const part: Part = { id: message.id, count: message.count, part: message.part, text: message.text };
-    if (this.fetching === null || (this.fetching.from === from && this.fetching.receiving.id !== part.id)) {
-      if (part.part !== 0) return;
-      this.fetching = { from, receiving: new Receiving(part), idle: 0 };
-    }
-    const { receiving } = this.fetching;
-    if (!receiving.take(part)) return;
-    this.fetching.idle = 0;
-    if (receiving.isWhole) this.received(receiving.text());
-    else this.fetch(receiving.more());
-  }
-
-  fetch(parts: readonly number[]): void {
-    if (this.fetching !== null && parts.length > 0)
-      this.env.send(this.fetching.from, { type: 'fetch', id: this.fetching.receiving.id, parts });
-  }
-
-  received(text: string | null): void {
-    this.fetching = null;
-    if (text === null) return;
-    const installed = JSON.parse(text) as Installed;
-    if (installed.at.slot <= this.learner.decidedTo) return;
-    this.install(installed);
-    this.rewrite(installed.state, installed.at);
-    this.learner.advance();
-    this.onAdvanced();
-    if (this.proposer.phase === 'preparing') this.prepareOthers();
+    const { fetch, state } = this.transfer.receive(from, message, this.learner.decidedTo);
+    if (fetch !== null) this.env.send(from, { type: 'fetch', ...fetch });
+    return state as unknown as Installed | null;
   }
 
   /** Installs a state that came from another node or from disk. */
@@ -143,27 +132,12 @@ export abstract class Compaction extends Membership {
     this.configurations.replace(configurations);
     this.learner.install(at.slot);
     this.acceptor.forget(at.slot);
-    this.tally.forgetTo(at.slot);
     this.checkpointAt = at.slot;
-    // These slots may have been decided in a higher ballot, so this one must not be named beside them again.
-    const waited = this.proposer.returnedTo(at.slot);
-    if (this.proposer.phase === 'established') this.lose();
-    for (const command of waited) this.submit(command);
   }
 
-  /** Asks again for lost parts, and ends transfers that are idle. */
-  tickTransfers(): void {
-    if (this.serving !== null && ++this.serving.idle > IDLE_TICKS) this.serving = null;
-    if (this.fetching === null) return;
-    const {
-      fetching,
-      catchUp: { ahead },
-    } = this;
-    if (++fetching.idle > IDLE_TICKS) this.fetching = null;
-    else if (fetching.idle > 1) {
-      // Another node may have the same state. If its state differs, the transfer starts again.
-      if (fetching.idle % 4 === 0 && ahead !== null) fetching.from = ahead.from;
-      this.fetch([...fetching.receiving.open]);
-    }
+  tick(): void {
+    const again = this.transfer.tick(this.catchUp.ahead?.from ?? null);
+    if (again !== null) this.env.send(again.to, { type: 'fetch', ...again.fetch });
+    if (this.transfer.arriving === null) this.catchUp.tick();
   }
 }

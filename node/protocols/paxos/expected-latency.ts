@@ -13,8 +13,7 @@
 
 import type { Expected, ExpectedLoad, Facts, NodeId } from '../../contract.ts';
 import { roundTripMs, withGroupCommit } from '../../kit/latency.ts';
-import { leadership } from './options.ts';
-import type { Options } from './options.ts';
+import { leadership, type Options } from './options.ts';
 import { Quorums } from './quorums.ts';
 
 export function expected(options: Options, facts: Facts, load: ExpectedLoad): Expected | null {
@@ -22,20 +21,15 @@ export function expected(options: Options, facts: Facts, load: ExpectedLoad): Ex
   if (proposer === null) return null;
   const { fsyncMs } = facts;
   const oneWayMs = (from: string, to: string) => (from === to ? 0 : (facts.oneWayMs[from]?.[to] ?? 0));
-  const quorumMs = (told: NodeId) =>
-    timeToQuorum(
-      options,
-      facts.members,
-      (acceptor) => oneWayMs(proposer, acceptor) + fsyncMs + oneWayMs(acceptor, told),
-    );
+  const quorumMs = (told: NodeId) => {
+    const acceptedMs = (acceptor: NodeId) => oneWayMs(proposer, acceptor) + fsyncMs + oneWayMs(acceptor, told);
+    const quorum = new Quorums(options).quickest(options.allAboard ? 0 : Infinity, facts.members, acceptedMs);
+    return Math.max(...quorum.map(acceptedMs));
+  };
   const toEntryMs = roundTripMs(facts, load.client, load.entry);
-  if (proposer === load.entry) return withGroupCommit(toEntryMs + quorumMs(proposer), fsyncMs, load.ratePerSecond);
-  if (load.atFollower === 'redirect') {
-    return withGroupCommit(
-      toEntryMs + roundTripMs(facts, load.client, proposer) + quorumMs(proposer),
-      fsyncMs,
-      load.ratePerSecond,
-    );
+  if (proposer === load.entry || load.atFollower === 'redirect') {
+    const redirectMs = proposer === load.entry ? 0 : roundTripMs(facts, load.client, proposer);
+    return withGroupCommit(toEntryMs + redirectMs + quorumMs(proposer), fsyncMs, load.ratePerSecond);
   }
   const byProposerMs = quorumMs(proposer) + oneWayMs(proposer, load.entry);
   const learnedMs =
@@ -43,11 +37,4 @@ export function expected(options: Options, facts: Facts, load: ExpectedLoad): Ex
       ? Math.min(byProposerMs, Math.max(quorumMs(load.entry), oneWayMs(proposer, load.entry)))
       : byProposerMs;
   return withGroupCommit(toEntryMs + oneWayMs(load.entry, proposer) + learnedMs, fsyncMs, load.ratePerSecond);
-}
-
-/** The time until a phase-2 quorum is complete, if each acceptor counts after `acceptedMs`. */
-function timeToQuorum(options: Options, members: readonly NodeId[], acceptedMs: (acceptor: NodeId) => number): number {
-  const quorums = new Quorums(options);
-  const slowest = (quorum: readonly NodeId[]) => Math.max(...quorum.map(acceptedMs));
-  return slowest(quorums.quickest(options.allAboard ? 0 : Infinity, members, acceptedMs));
 }

@@ -1,13 +1,14 @@
 // Detects a failed leader under `stable` and `roundRobin`, by a randomized timeout. The leader itself watches whether a
 // phase-2 quorum still answers. A wrong guess costs an unnecessary phase 1, but never safety.
 
-import type { Env, NodeId } from '../../contract.ts';
-import type { Entry, Message } from './messages.ts';
-import type { Options } from './options.ts';
+import type { NodeId } from '../../contract.ts';
+import type { PaxosEnv } from './options.ts';
 
 export class FailureDetector {
-  readonly env: Env<Message, Entry, Options>;
+  readonly env: PaxosEnv;
   readonly timeoutMs: readonly [number, number];
+  /** Between two heartbeats. */
+  readonly periodMs: number;
   leader: NodeId | null;
   /** The highest ballot in which a leader was heard. */
   leaderBallot = 0;
@@ -16,9 +17,10 @@ export class FailureDetector {
   /** When each other acceptor last answered this node's ballot. */
   answeredMs = new Map<NodeId, number>();
 
-  constructor(env: Env<Message, Entry, Options>, timeoutMs: readonly [number, number], leader: NodeId | null) {
+  constructor(env: PaxosEnv, timeoutMs: readonly [number, number], leader: NodeId | null) {
     this.env = env;
     this.timeoutMs = timeoutMs;
+    this.periodMs = timeoutMs[0] / 3;
     this.leader = leader;
   }
 

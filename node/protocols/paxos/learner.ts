@@ -1,15 +1,13 @@
 // The learner: it collects decided values and commits them in slot order, without gaps. A decision never changes.
 
-import type { Env } from '../../contract.ts';
 import type { CommandIndex } from '../../kit/command-index.ts';
 import type { Configurations } from './configurations.ts';
-import type { Entry, Message } from './messages.ts';
-import type { Options } from './options.ts';
+import type { PaxosEnv } from './options.ts';
 import type { Proposal } from './values.ts';
 import { valueOf } from './values.ts';
 
 export class Learner {
-  readonly env: Env<Message, Entry, Options>;
+  readonly env: PaxosEnv;
   /** The slots of commands that are accepted or decided but not yet committed, to recognise retries. */
   readonly index: CommandIndex;
   readonly configurations: Configurations;
@@ -24,7 +22,7 @@ export class Learner {
   /** The slots in which this node has seen a value that was proposed for a node without its disk. */
   returns = new Set<number>();
 
-  constructor(env: Env<Message, Entry, Options>, index: CommandIndex, configurations: Configurations) {
+  constructor(env: PaxosEnv, index: CommandIndex, configurations: Configurations) {
     this.env = env;
     this.index = index;
     this.configurations = configurations;

@@ -7,10 +7,14 @@
 //               shut down
 //
 // If the proposer fails, the next one finds the unsettled configuration in the log and completes the change.
+// So nothing here has to be durable.
 
 import type { Command, NodeId, Reconfigure } from '../../contract.ts';
-import { Learning } from './learning.ts';
+import type { Configurations } from './configurations.ts';
+import type { Learner } from './learner.ts';
 import { numberOf } from './messages.ts';
+import type { PaxosEnv, Settings } from './options.ts';
+import type { Proposer } from './proposer.ts';
 import { quorumProblem } from './quorums.ts';
 import type { Proposal } from './values.ts';
 
@@ -19,27 +23,65 @@ const SILENT_TIMEOUTS = 4;
 /** A new node that has not caught up after this many of the longest timeouts is too slow. */
 const SLOW_TIMEOUTS = 20;
 
-export abstract class Membership extends Learning {
-  reconfigure(command: Command<Reconfigure>): void {
+/**
+ * A membership change that this node was asked for. `slot` is where the configuration is proposed, or null before that.
+ */
+type Change = {
+  readonly command: Command<Reconfigure>;
+  readonly base: number;
+  readonly members: readonly NodeId[];
+  /** New nodes must know all decisions up to this slot before the configuration is proposed. */
+  readonly upTo: number;
+  readonly sinceMs: number;
+  slot: number | null;
+};
+
+export class Membership {
+  readonly env: PaxosEnv;
+  readonly options: Settings;
+  readonly configurations: Configurations;
+  readonly learner: Learner;
+  readonly proposer: Proposer;
+  change: Change | null = null;
+  /** How far joining nodes know every slot decided, and when they last reported it. */
+  joiners = new Map<NodeId, { readonly decidedTo: number; readonly heardMs: number }>();
+  /** The version of the configurations to which this process has adapted. */
+  appliedVersion: number;
+
+  constructor(parts: Pick<Membership, 'env' | 'options' | 'configurations' | 'learner' | 'proposer'>) {
+    this.env = parts.env;
+    this.options = parts.options;
+    this.configurations = parts.configurations;
+    this.learner = parts.learner;
+    this.proposer = parts.proposer;
+    this.appliedVersion = this.configurations.version;
+  }
+
+  /** All other members, and nodes that are about to join. */
+  get others(): readonly NodeId[] {
+    const { members } = this.configurations;
+    const add = this.change?.command.op.add ?? [];
+    return [...members, ...add.filter((id) => !members.includes(id))].filter((id) => id !== this.env.self);
+  }
+
+  get isMember(): boolean {
+    return this.configurations.members.includes(this.env.self);
+  }
+
+  /** Whether the sender was removed and may not know it: it is no member, and knows fewer decisions than this node. */
+  isOutsider(from: NodeId, decidedTo: number): boolean {
+    return this.isMember && decidedTo < this.learner.decidedTo && !this.others.includes(from);
+  }
+
+  begin(command: Command<Reconfigure>): void {
     const { latest } = this.configurations;
-    if (this.change?.command.id === command.id || latest.change?.id === command.id) return;
-    if (!this.takesCommands || (this.isElected && this.proposer.phase !== 'established'))
-      this.env.reject(command.id, 'not-leader', this.detector.leader ?? undefined);
-    else if (this.change !== null || !latest.settled) this.env.reject(command.id, 'busy');
+    const members = this.membersAfter(command.op);
+    if (this.change !== null || !latest.settled) this.env.reject(command.id, 'busy');
+    else if (members === null) this.env.reject(command.id, 'malformed');
     else {
-      const members = this.membersAfter(command.op);
-      if (members === null) this.env.reject(command.id, 'malformed');
-      else {
-        this.change = {
-          command,
-          base: latest.slot,
-          members,
-          upTo: this.learner.decidedTo,
-          sinceMs: this.env.now(),
-          slot: null,
-        };
-        this.proposeIfCaughtUp();
-      }
+      const upTo = this.learner.decidedTo;
+      this.change = { command, base: latest.slot, members, upTo, sinceMs: this.env.now(), slot: null };
+      this.proposeIfCaughtUp();
     }
   }
 
@@ -47,13 +89,13 @@ export abstract class Membership extends Learning {
   membersAfter({ add, remove }: Reconfigure): readonly NodeId[] | null {
     const { members } = this.configurations.latest;
     const next = [...members.filter((id) => !remove.includes(id)), ...add];
-    const { node } = this.election;
+    const { node } = this.options.leader;
     const possible =
       next.length > 0 &&
       add.every((id) => numberOf(id) !== null && !members.includes(id)) &&
       remove.every((id) => members.includes(id)) &&
       quorumProblem(this.options, next.length) === null &&
-      (this.election.mode !== 'fixed' || node === null || next.includes(node));
+      (this.options.leader.mode !== 'fixed' || node === null || next.includes(node));
     return possible ? next : null;
   }
 
@@ -80,7 +122,7 @@ export abstract class Membership extends Learning {
     change.slot = values.find(({ configuration }) => configuration?.change.id === change.command.id)?.slot ?? null;
   }
 
-  watchChange(): void {
+  tick(): void {
     const { change } = this;
     if (change === null || change.slot !== null) return;
     const longestMs = this.options.timeoutMs[1];
@@ -106,17 +148,17 @@ export abstract class Membership extends Learning {
   }
 
   /** Rejects the change if another value was decided in its slot. */
-  override onSlotDecided({ slot, configuration }: Proposal): void {
+  onSlotDecided({ slot, configuration }: Proposal): void {
     const { change } = this;
     if (change === null || change.slot !== slot || configuration?.change.id === change.command.id) return;
     this.endChange();
     this.env.reject(change.command.id, 'busy');
   }
 
-  /** Reacts to configurations that the latest decisions have changed. */
-  override onAdvanced(): void {
+  /** Returns whether decisions have changed the configurations since the last call. */
+  adapt(): boolean {
     const { configurations, change } = this;
-    if (this.appliedVersion === configurations.version) return;
+    if (this.appliedVersion === configurations.version) return false;
     this.appliedVersion = configurations.version;
     const { latest } = configurations;
     if (change !== null && latest.change?.id === change.command.id) this.endChange();
@@ -125,29 +167,6 @@ export abstract class Membership extends Learning {
       this.endChange();
       this.env.reject(change.command.id, 'busy');
     }
-    if (this.proposer.phase === 'established') this.prepareMissing();
-    const { leader } = this.detector;
-    if (latest.settled && leader !== null && this.isMember && !configurations.members.includes(leader))
-      this.detector.leader = null;
-    if (latest.settled && latest.change !== null) this.tellRemoved(latest.change.op);
-  }
-
-  /** Asks for the promises that are missing, also of members of a configuration that does not apply yet. */
-  prepareMissing(): void {
-    for (const member of this.configurations.members) {
-      if (member !== this.env.self && this.proposer.needsPromise(member)) this.prepare(member);
-    }
-  }
-
-  /** The proposer of the change tells the removed nodes that it is complete, because no other node will. */
-  tellRemoved({ remove }: Reconfigure): void {
-    const told = [...remove, ...(this.isMember ? [] : this.configurations.members)].filter(
-      (id) => id !== this.env.self,
-    );
-    if (told.length > 0 && this.proposer.phase === 'established')
-      this.env.sendBeforeDurable(told, this.progressMessage('decided'));
-    if (this.isMember || this.proposer.phase === 'idle') return;
-    this.proposer.lose();
-    this.becomeFollower('no-quorum');
+    return true;
   }
 }

@@ -3,7 +3,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Json } from '../../contract.ts';
-import { ballotAbove, countThatFits, messageFrom, rangesOf } from './messages.ts';
+import { pageOf } from '../../kit/pages.ts';
+import { ballotAbove, messageFrom, rangesOf } from './messages.ts';
 import type { Message } from './messages.ts';
 import type { Proposal } from './values.ts';
 
@@ -38,7 +39,7 @@ const MESSAGES: readonly Message[] = [
   { type: 'gossip', decidedTo: 0, asks: true },
   { type: 'learn', from: 1, most: 64 },
   { type: 'learnReply', decidedTo: 1, values: [value] },
-  { type: 'state', decidedTo: 9, id: 'f00d', count: 2, part: 1, text: '{"at":' },
+  { type: 'state', decidedTo: 9, id: 'n1.9.1', slot: 9, part: 1, text: '{"at":' },
   { type: 'fetch', id: 'f00d', parts: [1, 2] },
 ];
 
@@ -104,8 +105,7 @@ describe('a message from the network', () => {
     [{ type: 'prepare', ballot: 1025, from: 0 }],
     [{ type: 'propose', ballot: 1025, decidedTo: 0, values: [{ ...value, slot: 0 }] }],
     [{ type: 'propose', ballot: 1025, decidedTo: 0, values: [{ ...value, command: { id: 'c1' } }] }],
-    [{ type: 'state', decidedTo: 0, id: 'f', count: 1, part: 1, text: '' }],
-    [{ type: 'state', decidedTo: 0, id: 'f', count: 1e9, part: 0, text: '' }],
+    [{ type: 'state', decidedTo: 0, id: 'f', slot: 9, part: 1e9, text: '' }],
     [{ type: 'fetch', id: 'f', parts: [-1] }],
     [{ type: 'constructor' }],
     [null],
@@ -120,7 +120,6 @@ describe('a message from the network', () => {
     for (const message of [
       { type: 'accept', ballot: 1024, slots: [[1, 65_536]] },
       { type: 'accept', ballot: 2 ** 50 - 1, slots: [[1, 1]] },
-      { type: 'state', decidedTo: 0, id: 'f', count: 65_536, part: 0, text: '' },
     ])
       expect(messageFrom('n2', message)).toBe(message);
   });
@@ -192,7 +191,7 @@ test('values are divided into messages of limited size without losing any', () =
   let first = 0;
   let messages = 0;
   for (; first < values.length; messages++) {
-    const count = countThatFits(values, first, 1500);
+    const count = pageOf(values, 1500, first).length;
     const bytes = Buffer.byteLength(
       JSON.stringify({
         type: 'propose',
@@ -212,5 +211,5 @@ test('values are divided into messages of limited size without losing any', () =
 test('a message may be filled to the last byte, and always holds one value', () => {
   const values: readonly Proposal[] = [value, { ...value, slot: 2 }];
   const bytes = 2 * (Buffer.byteLength(JSON.stringify(value)) + 1);
-  expect([bytes + 512, bytes + 511, 0].map((most) => countThatFits(values, 0, most))).toEqual([2, 1, 1]);
+  expect([bytes + 512, bytes + 511, 0].map((most) => pageOf(values, most, 0).length)).toEqual([2, 1, 1]);
 });

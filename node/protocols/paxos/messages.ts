@@ -9,11 +9,21 @@
 //   recovering · recovered          a node that has lost its disk asks for its vote
 
 import type { Json, NodeId, Position } from '../../contract.ts';
-import { commandOf, fieldsOf, isNatural, membersOf } from '../../kit/shape.ts';
-import type { Fields } from '../../kit/shape.ts';
-import { MAX_PARTS } from '../../kit/transfer.ts';
-import type { Part } from '../../kit/transfer.ts';
-import { utf8Bytes } from '../../wire.ts';
+import {
+  areMembers,
+  form,
+  isBoolean,
+  isCommand,
+  isSlot,
+  isText,
+  list,
+  optional,
+  orNull,
+  readerByType,
+} from '../../kit/forms.ts';
+import { ENVELOPE_BYTES } from '../../kit/pages.ts';
+import { commandOf, isNatural } from '../../kit/shape.ts';
+import { isStateFetch, isStatePart, type StateFetch, type StatePart } from '../../kit/state-transfer.ts';
 import type { SlotConfiguration } from './configurations.ts';
 import type { Proposal, Vote } from './values.ts';
 
@@ -61,8 +71,8 @@ export type LearnReply = {
   readonly values: readonly Proposal[];
 };
 /** One part of a state. `decidedTo` is how far its sender knows every slot decided. */
-export type StatePart = Part & { readonly type: 'state'; readonly decidedTo: number };
-export type Fetch = { readonly type: 'fetch'; readonly id: string; readonly parts: readonly number[] };
+export type StateMessage = StatePart & { readonly type: 'state'; readonly decidedTo: number };
+export type Fetch = StateFetch & { readonly type: 'fetch' };
 
 /** Sent by a node without a vote. `recovery` is the number that it drew when it found its disk lost. */
 export type Recovering = { readonly type: 'recovering'; readonly recovery: number; readonly decidedTo: number };
@@ -84,7 +94,7 @@ export type Message =
   | Gossip
   | Learn
   | LearnReply
-  | StatePart
+  | StateMessage
   | Fetch
   | Recovering
   | Recovered;
@@ -127,21 +137,6 @@ export function numberOf(id: NodeId): number | null {
   return number >= 0 && number < BALLOT_STEP ? number : null;
 }
 
-/** Space for the fields around a list of values. */
-const ENVELOPE_BYTES = 512;
-
-/** How many of these values, from `first` on, fit into one message. At least one. */
-export function countThatFits(values: readonly Proposal[], first: number, maxMessageBytes: number): number {
-  let room = maxMessageBytes - ENVELOPE_BYTES;
-  let index = first;
-  while (index < values.length) {
-    room -= utf8Bytes(JSON.stringify(values[index])) + 1;
-    if (room < 0 && index > first) break;
-    index++;
-  }
-  return index - first;
-}
-
 /** The longest encoding of a range: two numbers of 16 digits. */
 const RANGE_BYTES = 36;
 
@@ -151,15 +146,15 @@ export function rangesOf(
   maxMessageBytes: number,
 ): readonly (readonly (readonly [number, number])[])[] {
   const ranges: [number, number][] = [];
-  for (const slot of [...new Set(slots)].sort((a, b) => a - b)) {
+  for (const slot of slots.length > 1 ? slots.toSorted((a, b) => a - b) : slots) {
     const last = ranges.at(-1);
-    if (last !== undefined && slot === last[1] + 1) last[1] = slot;
+    if (last !== undefined && slot <= last[1] + 1) last[1] = slot;
     else ranges.push([slot, slot]);
   }
   const most = Math.max(1, Math.floor((maxMessageBytes - ENVELOPE_BYTES) / RANGE_BYTES));
-  return Array.from({ length: Math.ceil(ranges.length / most) }, (_, page) =>
-    ranges.slice(page * most, (page + 1) * most),
-  );
+  const pages: (typeof ranges)[] = [];
+  for (let first = 0; first < ranges.length; first += most) pages.push(ranges.slice(first, first + most));
+  return pages;
 }
 
 /** No correct node sends more. Larger values would make a loop endless or a number overflow. */
@@ -170,98 +165,52 @@ function isBallot(value: Json | undefined): value is number {
   return isNatural(value) && value >= BALLOT_STEP && value < MAX_BALLOT;
 }
 
-function isProposal(value: Json): boolean {
-  const fields = fieldsOf(value);
-  if (fields === null || !isNatural(fields['slot']) || fields['slot'] === 0 || !isBallot(fields['epoch'])) return false;
-  const { command, configuration, returned } = fields;
-  return (
-    (returned === undefined || typeof returned === 'string') &&
-    (command === null || (command !== undefined && commandOf(command) !== null)) &&
-    (configuration === undefined || isConfiguration(configuration))
-  );
-}
+const isChange = (value: Json | undefined) => commandOf(value)?.op.type === 'reconfigure';
+const isProposal = form({
+  slot: isSlot,
+  epoch: isBallot,
+  command: orNull(isCommand),
+  configuration: optional(form({ base: isNatural, members: areMembers, change: isChange })),
+  returned: optional(isText),
+});
+const areVotes = list(form({ ballot: orNull(isBallot) }, isProposal));
+const isProgress = form({ ballot: isBallot, decidedTo: isNatural });
 
-function isConfiguration(value: Json): boolean {
-  const fields = fieldsOf(value);
-  const change = commandOf(fields?.['change'] ?? null);
-  return (
-    change?.op.type === 'reconfigure' &&
-    isNatural(fields?.['base']) &&
-    (membersOf(fields?.['members']) ?? []).length > 0
-  );
-}
-
-function isVote(value: Json): boolean {
-  const ballot = fieldsOf(value)?.['ballot'];
-  return isProposal(value) && (ballot === null || isBallot(ballot));
-}
-
-function isRange(value: Json): boolean {
+function isRange(value: Json | undefined): boolean {
   if (!Array.isArray(value) || value.length !== 2) return false;
   const [first, last] = value as readonly Json[];
   return isNatural(first) && isNatural(last) && first <= last && last - first < MAX_RANGE;
 }
 
-function isListOf(value: Json | undefined, isItem: (item: Json) => boolean): boolean {
-  return Array.isArray(value) && value.every(isItem);
-}
-
-function hasShape(message: Fields, ballotIsSenders: boolean): boolean {
-  switch (message['type']) {
-    case 'prepare':
-      return ballotIsSenders && isNatural(message['from']) && message['from'] > 0;
-    case 'promise':
-      return (
-        isBallot(message['ballot']) &&
-        isNatural(message['from']) &&
-        (message['next'] === null || isNatural(message['next'])) &&
-        isNatural(message['compactedTo']) &&
-        isListOf(message['votes'], isVote)
-      );
-    case 'propose':
-      return ballotIsSenders && isNatural(message['decidedTo']) && isListOf(message['values'], isProposal);
-    case 'accept':
-      return isBallot(message['ballot']) && isListOf(message['slots'], isRange);
-    case 'nack':
-      return isBallot(message['ballot']) && isBallot(message['promised']);
-    case 'decided':
-    case 'heartbeat':
-      return ballotIsSenders && isNatural(message['decidedTo']);
-    case 'heartbeatReply':
-      return isBallot(message['ballot']) && isNatural(message['decidedTo']);
-    case 'gossip':
-      return isNatural(message['decidedTo']) && typeof message['asks'] === 'boolean';
-    case 'learn':
-      return isNatural(message['from']) && message['from'] > 0 && isNatural(message['most']);
-    case 'learnReply':
-      return isNatural(message['decidedTo']) && isListOf(message['values'], isProposal);
-    case 'state':
-      return (
-        isNatural(message['decidedTo']) &&
-        typeof message['id'] === 'string' &&
-        typeof message['text'] === 'string' &&
-        isNatural(message['count']) &&
-        message['count'] > 0 &&
-        message['count'] <= MAX_PARTS &&
-        isNatural(message['part']) &&
-        message['part'] < message['count']
-      );
-    case 'fetch':
-      return typeof message['id'] === 'string' && isListOf(message['parts'], isNatural);
-    case 'recovering':
-      return isNatural(message['recovery']) && isNatural(message['decidedTo']);
-    case 'recovered':
-      return ballotIsSenders && isNatural(message['recovery']) && isNatural(message['slot']);
-    default:
-      return false;
-  }
-}
+const read = readerByType<Message>({
+  prepare: form({ ballot: isBallot, from: isSlot }),
+  promise: form({
+    ballot: isBallot,
+    from: isNatural,
+    next: orNull(isNatural),
+    compactedTo: isNatural,
+    votes: areVotes,
+  }),
+  propose: form({ values: list(isProposal) }, isProgress),
+  accept: form({ ballot: isBallot, slots: list(isRange) }),
+  nack: form({ ballot: isBallot, promised: isBallot }),
+  decided: isProgress,
+  heartbeat: isProgress,
+  heartbeatReply: isProgress,
+  gossip: form({ decidedTo: isNatural, asks: isBoolean }),
+  learn: form({ from: isSlot, most: isNatural }),
+  learnReply: form({ decidedTo: isNatural, values: list(isProposal) }),
+  state: form({ decidedTo: isNatural }, isStatePart),
+  fetch: form({}, isStateFetch),
+  recovering: form({ recovery: isNatural, decidedTo: isNatural }),
+  recovered: form({ ballot: isBallot, recovery: isNatural, slot: isNatural }),
+});
+const OF_PROPOSERS = new Set<Message['type']>(['prepare', 'propose', 'decided', 'heartbeat', 'recovered']);
 
 /** Returns null if this is no message of Paxos, or if it uses another proposer's ballot. */
-export function messageFrom(from: NodeId, message: Json): Message | null {
+export function messageFrom(from: NodeId, json: Json): Message | null {
   const number = numberOf(from);
-  const fields = fieldsOf(message);
-  if (number === null || fields === null) return null;
-  const ballot = fields['ballot'];
-  return hasShape(fields, isBallot(ballot) && ballot % BALLOT_STEP === number) ? (message as unknown as Message) : null;
+  const message = read(json);
+  if (number === null || message === null) return null;
+  return OF_PROPOSERS.has(message.type) && (message as Prepare).ballot % BALLOT_STEP !== number ? null : message;
 }

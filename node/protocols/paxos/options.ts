@@ -1,8 +1,10 @@
 // The options of Paxos, and their resolution when a run is planned.
 
-import type { Facts, Leadership, NodeId, Problem } from '../../contract.ts';
-import { largestRoundTripMs } from '../../kit/latency.ts';
+import type { Env, Facts, Leadership, NodeId } from '../../contract.ts';
+import { DEFAULT_TIMEOUT_MS, resolveTimeoutMs } from '../../kit/election-timeout.ts';
+import { Problems, type Resolved } from '../../kit/problems.ts';
 import { majorityOf } from '../../kit/quorum.ts';
+import type { Entry, Message } from './messages.ts';
 import { gridOf, quorumProblem } from './quorums.ts';
 
 export type Options = {
@@ -40,9 +42,12 @@ export type Options = {
    * α: the most undecided slots in flight, and the slots between the decision of a configuration and its first slot.
    */
   readonly window: number;
-  /** Decided slots after which the log on disk is replaced by a state. */
-  readonly checkpointEvery: number;
+  /** Decided slots after which the log on disk is replaced by a state. 'auto': when it has grown by half. */
+  readonly checkpointEvery: number | 'auto';
 };
+
+export type Settings = ReturnType<typeof settledOptions>;
+export type PaxosEnv = Env<Message, Entry, Options>;
 
 export const DEFAULTS: Options = {
   leader: 'stable',
@@ -56,17 +61,13 @@ export const DEFAULTS: Options = {
   allAboard: false,
   timeoutMs: 'auto',
   window: 1024,
-  checkpointEvery: 10_000,
+  checkpointEvery: 'auto',
 };
 
 const BACKOFFS = ['none', 'fixed', 'exponential'];
 const LEARNERS = ['proposer', 'broadcast'];
 /** A membership change fills that many slots with no-ops. */
 const MAX_WINDOW = 65_536;
-
-const DEFAULT_TIMEOUT_MS: readonly [number, number] = [150, 300];
-/** Round trips in the shortest timeout. Phase 1 and a heartbeat take two; the rest leaves room for lost messages. */
-const ROUND_TRIPS = 5;
 
 export type Leader =
   | { readonly mode: 'stable' | 'fixed'; readonly node: NodeId }
@@ -81,19 +82,9 @@ export function leaderOf(text: string): Leader | null {
     : null;
 }
 
-function isRange(value: unknown): value is readonly [number, number] {
-  return (
-    Array.isArray(value) &&
-    value.length === 2 &&
-    value.every((item) => typeof item === 'number' && Number.isFinite(item)) &&
-    value[0] >= 1 &&
-    value[1] > value[0]
-  );
-}
-
-function resolveLeader(given: string, facts: Facts, problems: Problem[]): string {
+function resolveLeader(given: string, facts: Facts, problems: Problems): string {
   const refuse = (message: string) => {
-    problems.push({ level: 'error', option: 'leader', message });
+    problems.refuse('leader', message);
     return given;
   };
   const leader = leaderOf(given);
@@ -118,113 +109,58 @@ function resolveLeader(given: string, facts: Facts, problems: Problem[]): string
   return leader.node === null && leader.mode === 'stable' ? `stable:${facts.leader}` : given;
 }
 
-function resolveQuorum(option: 'q1' | 'q2', given: unknown, members: number, problems: Problem[]): number {
+function resolveQuorum(option: 'q1' | 'q2', given: unknown, members: number, problems: Problems): number {
   if (given === 'auto') return majorityOf(members);
   if (typeof given === 'number' && Number.isInteger(given) && given >= 1 && given <= members) return given;
-  problems.push({
-    level: 'error',
-    option,
-    message: `is auto or a whole number from 1 to ${members} (the nodes), not ${JSON.stringify(given)}`,
-  });
+  problems.wrong(option, `auto or a whole number from 1 to ${members} (the nodes)`, given);
   return majorityOf(members);
 }
 
-function resolveTimeoutMs(given: unknown, facts: Facts, problems: Problem[]): readonly [number, number] {
-  const roundTripMs = largestRoundTripMs(facts) + facts.fsyncMs;
-  const leastMs = Math.ceil(ROUND_TRIPS * roundTripMs);
-  const automatic = leastMs <= DEFAULT_TIMEOUT_MS[0] ? DEFAULT_TIMEOUT_MS : ([leastMs, 2 * leastMs] as const);
-  if (given === 'auto') return automatic;
-  if (!isRange(given)) {
-    problems.push({
-      level: 'error',
-      option: 'timeoutMs',
-      message: `is auto or a rising range of milliseconds such as [150, 300], not ${JSON.stringify(given)}`,
-    });
-    return automatic;
-  }
-  if (given[0] < leastMs) {
-    const message =
-      `${given[0]} ms is less than ${ROUND_TRIPS} of the largest round trips (${roundTripMs} ms with a durable ` +
-      `write): expect elections without a failure; auto takes [${automatic.join(', ')}]`;
-    problems.push({ level: 'warning', option: 'timeoutMs', message });
-  }
-  return given;
-}
-
-function resolveQuorums(options: Options, members: number, problems: Problem[]): Pick<Options, 'q1' | 'q2' | 'grid'> {
+function resolveQuorums(options: Options, members: number, problems: Problems): Pick<Options, 'q1' | 'q2' | 'grid'> {
   const { grid } = options;
   if (grid === null) {
-    const sizes = problems.length;
+    const sizes = problems.all.length;
     const q1 = resolveQuorum('q1', options.q1, members, problems);
     const q2 = resolveQuorum('q2', options.q2, members, problems);
-    const problem = problems.length > sizes ? null : quorumProblem({ ...options, q1, q2 }, members);
-    if (problem !== null) problems.push({ level: 'error', option: 'q1', message: problem });
+    const problem = problems.all.length > sizes ? null : quorumProblem({ ...options, q1, q2 }, members);
+    if (problem !== null) problems.refuse('q1', problem);
     // 'auto' is not replaced by a number, because a later configuration may have another majority.
     return { q1: options.q1, q2: options.q2, grid };
   }
   const shape = typeof grid === 'string' ? gridOf(grid) : null;
   const fits = shape !== null && shape.rows * shape.columns === members;
-  if (shape === null)
-    problems.push({
-      level: 'error',
-      option: 'grid',
-      message: `is rows and columns such as 2x3, not ${JSON.stringify(grid)}`,
-    });
+  if (shape === null) problems.wrong('grid', 'rows and columns such as 2x3', grid);
   else if (!fits)
-    problems.push({
-      level: 'error',
-      option: 'grid',
-      message:
-        `${grid} has ${shape.rows * shape.columns} places, and there are ${members} nodes: rows times columns must ` +
+    problems.refuse(
+      'grid',
+      `${grid} has ${shape.rows * shape.columns} places, and there are ${members} nodes: rows times columns must ` +
         `be ${members}`,
-    });
+    );
   if (options.q1 !== 'auto' || options.q2 !== 'auto')
-    problems.push({
-      level: 'error',
-      option: 'grid',
-      message: 'says which acceptors are a quorum: leave q1 and q2 out',
-    });
+    problems.refuse('grid', 'says which acceptors are a quorum: leave q1 and q2 out');
   return { q1: 'auto', q2: 'auto', grid };
 }
 
-function checkWords(options: Options, problems: Problem[]): void {
-  const check = (option: 'backoff' | 'learners', words: readonly string[]) => {
-    if (!words.includes(options[option]))
-      problems.push({
-        level: 'error',
-        option,
-        message: `is ${words.join(', ')}, not ${JSON.stringify(options[option])}`,
-      });
-  };
-  check('backoff', BACKOFFS);
-  check('learners', LEARNERS);
+function checkWords(options: Options, problems: Problems): void {
+  problems.oneOf('backoff', BACKOFFS, options.backoff, ', ');
+  problems.oneOf('learners', LEARNERS, options.learners, ', ');
   if (!Number.isInteger(options.window) || options.window < 1 || options.window > MAX_WINDOW) {
-    problems.push({
-      level: 'error',
-      option: 'window',
-      message: `is a whole number of slots from 1 to ${MAX_WINDOW}, not ${JSON.stringify(options.window)}`,
-    });
+    problems.wrong('window', `a whole number of slots from 1 to ${MAX_WINDOW}`, options.window);
   }
-  if (!Number.isInteger(options.checkpointEvery) || options.checkpointEvery < 1) {
-    problems.push({
-      level: 'error',
-      option: 'checkpointEvery',
-      message: `is a whole number of slots from 1 on, not ${JSON.stringify(options.checkpointEvery)}`,
-    });
+  const { checkpointEvery } = options;
+  if (checkpointEvery !== 'auto' && (!Number.isInteger(checkpointEvery) || checkpointEvery < 1)) {
+    problems.wrong('checkpointEvery', 'auto or a whole number of slots from 1 on', checkpointEvery);
   }
 }
 
 /** Called when a run is planned. */
-export function resolve(
-  options: Options,
-  facts: Facts,
-): { readonly options: Options; readonly problems: readonly Problem[] } {
-  const problems: Problem[] = [];
+export function resolve(options: Options, facts: Facts): Resolved<Options> {
+  const problems = new Problems();
   const leader = resolveLeader(options.leader, facts, problems);
   const quorums = resolveQuorums(options, facts.members.length, problems);
-  const timeoutMs = resolveTimeoutMs(options.timeoutMs, facts, problems);
+  const timeoutMs = resolveTimeoutMs('timeoutMs', options.timeoutMs, facts, problems);
   checkWords(options, problems);
-  return { options: { ...options, ...quorums, leader, timeoutMs }, problems };
+  return { options: { ...options, ...quorums, leader, timeoutMs }, problems: problems.all };
 }
 
 /** The options as a process uses them, also if they were never resolved. */

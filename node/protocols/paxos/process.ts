@@ -1,7 +1,6 @@
-// One Paxos process, which has all of Lamport's roles (proposer.ts, acceptor.ts, learner.ts). This file handles
-// messages, timers and commands, and runs the two phases. It extends, in this order: state.ts, candidacy.ts (who may
-// propose), learning.ts (what is decided), membership.ts, compaction.ts and recovery.ts (after a lost disk). quorums.ts
-// has Howard's flexible quorums.
+// One Paxos process, which has all of Lamport's roles (proposer.ts, acceptor.ts, learner.ts). It keeps no state of its
+// own: it says which part hears what, and passes each decision on to those that it concerns. A part knows only the
+// parts that are made before it.
 //
 // State              | Durable | Meaning
 // acceptor.promised  | yes     | the highest ballot promised; never below a ballot that this node began
@@ -17,30 +16,163 @@
 // - Every phase-1 quorum meets every phase-2 quorum of lower ballots.
 // - There is one value for each (ballot, slot).
 // - A slot is decided when a phase-2 quorum has accepted durably.
-//
-// Two messages may leave before the disk is done. `propose` may, because its ballot is durable and a later life begins
-// a higher one, so nobody can propose another value at this (ballot, slot). `decided` may, because a decision never
-// changes.
 
 import type { Command, Json, Machine, NodeId, Status } from '../../contract.ts';
-import { BALLOT_STEP, countThatFits, messageFrom, numberOf } from './messages.ts';
-import type { Accept, Entry, Nack, Prepare, PromisePage, Propose } from './messages.ts';
+import { CommandIndex } from '../../kit/command-index.ts';
+import { Acceptor } from './acceptor.ts';
+import { Candidacy } from './candidacy.ts';
+import { CatchUp } from './catch-up.ts';
+import { Commander } from './commander.ts';
+import { Compaction, type Installed } from './compaction.ts';
+import { Configurations } from './configurations.ts';
+import { FailureDetector } from './failure-detector.ts';
+import { Learner } from './learner.ts';
+import { Membership } from './membership.ts';
+import {
+  type Accept,
+  type Entry,
+  type Gossip,
+  type LearnReply,
+  messageFrom,
+  type Prepare,
+  type ProgressMessage,
+  type PromisePage,
+  type Propose,
+} from './messages.ts';
+import { type PaxosEnv, type Settings, settledOptions } from './options.ts';
+import { Proposer } from './proposer.ts';
+import { Quorums } from './quorums.ts';
 import { Recovery } from './recovery.ts';
-import type { Proposal } from './values.ts';
+import { Scout } from './scout.ts';
+import { Tally } from './tally.ts';
+import { type Proposal, valueOf } from './values.ts';
 
-export class Process extends Recovery implements Machine<Json, Entry> {
+export class Process implements Machine<Json, Entry> {
+  readonly env: PaxosEnv;
+  readonly options: Settings;
+  readonly quorums: Quorums;
+  readonly configurations: Configurations;
+  readonly learner: Learner;
+  readonly acceptor: Acceptor;
+  readonly proposer: Proposer;
+  readonly detector: FailureDetector;
+  readonly tally: Tally;
+  readonly catchUp: CatchUp;
+  readonly membership: Membership;
+  readonly scout: Scout;
+  readonly commander: Commander;
+  readonly candidacy: Candidacy;
+  readonly compaction: Compaction;
+  readonly recovery: Recovery;
+
+  constructor(env: PaxosEnv) {
+    this.env = env;
+    this.options = settledOptions(env.options);
+    const { leader, timeoutMs, window } = this.options;
+    this.quorums = new Quorums(this.options);
+    this.configurations = new Configurations(window, env.joining ? [] : env.members);
+    this.learner = new Learner(env, new CommandIndex(), this.configurations);
+    this.acceptor = new Acceptor(env, this.learner);
+    this.proposer = new Proposer(this.learner, this.quorums, this.options);
+    this.detector = new FailureDetector(env, timeoutMs, leader.mode === 'fixed' ? leader.node : null);
+    this.tally = new Tally(this.quorums, this.learner);
+    this.catchUp = new CatchUp(env, this.learner);
+    this.membership = new Membership(this);
+    this.scout = new Scout(this);
+    this.commander = new Commander(this);
+    this.candidacy = new Candidacy(this);
+    this.compaction = new Compaction(this);
+    this.recovery = new Recovery(this);
+  }
+
+  message(from: NodeId, json: Json): void {
+    const message = messageFrom(from, json);
+    if (message === null) return;
+    switch (message.type) {
+      case 'prepare':
+        return this.onPrepare(from, message);
+      case 'promise':
+        return this.onPromise(from, message);
+      case 'propose':
+        return this.onPropose(from, message);
+      case 'accept':
+        return this.onAccept(from, message);
+      case 'nack':
+        return this.candidacy.onNack(from, message);
+      case 'decided':
+      case 'heartbeat':
+      case 'heartbeatReply':
+        return this.onProgress(from, message);
+      case 'gossip':
+        return this.onGossip(from, message);
+      case 'learn':
+        return this.compaction.onLearn(from, message);
+      case 'learnReply':
+        return this.onLearnReply(from, message);
+      case 'state':
+        return this.received(this.compaction.onState(from, message));
+      case 'fetch':
+        return this.compaction.onFetch(from, message);
+      case 'recovering':
+        this.membership.onJoinerProgress(from, message.decidedTo);
+        return this.recovery.onRecovering(from, message, this.options.leader.mode === 'any');
+      case 'recovered':
+        return this.recovery.onRecovered(message);
+    }
+  }
+
+  timer(name: string): void {
+    if (name === 'tick') this.tick();
+    else if (name === 'election') this.candidacy.campaign();
+    else if (name === 'backOff') this.candidacy.endBackOff();
+  }
+
+  commands(batch: readonly Command[]): void {
+    for (const command of batch) {
+      const { id, op } = command;
+      if (op.type === 'reconfigure') this.candidacy.reconfigure({ id, op });
+      else this.candidacy.submit(command);
+    }
+  }
+
+  turn(): void {
+    this.candidacy.campaignIfAsked();
+    if (this.proposer.phase === 'established' && !this.proposeAll()) this.commander.announceDecided();
+    this.acceptor.flush(this.options.learners === 'broadcast' ? [...this.membership.others, this.env.self] : null);
+    this.recovery.end();
+    this.compaction.keepPace();
+  }
+
+  compact(): void {
+    this.compaction.compact();
+  }
+
+  status(): Status {
+    const { phase, ballot } = this.proposer;
+    const any = this.options.leader.mode === 'any';
+    const leads = phase === 'established';
+    const idle = any ? 'acceptor' : 'follower';
+    const working = any ? 'proposer' : 'leader';
+    const passive = this.acceptor.recovery === null ? idle : 'recovering';
+    return {
+      role: leads ? working : phase === 'preparing' ? 'candidate' : passive,
+      leader: any ? null : this.detector.leader,
+      epoch: leads ? ballot : Math.max(this.acceptor.promised, this.detector.leaderBallot),
+      lastSlot: this.acceptor.lastSlot,
+      commitSlot: this.learner.decidedTo,
+      configurations: this.configurations.all,
+    };
+  }
+
   start(entries: readonly Entry[]): void {
     for (const entry of entries) this.restore(entry);
-    if (this.env.diskLost === true) this.beginRecovery();
-    this.highestBallot = this.acceptor.promised;
+    if (this.env.diskLost === true) this.recovery.begin();
     for (const vote of this.acceptor.votes.values()) {
       if (!this.learner.has(vote.slot))
         this.env.place(vote.command?.id ?? null, { epoch: vote.epoch, slot: vote.slot });
     }
-    this.env.setTimer('tick', this.periodMs);
-    const begins = this.election.node === this.env.self && (this.election.mode === 'fixed' || entries.length === 0);
-    if (begins) this.campaign();
-    else this.waitForLeader();
+    this.env.setTimer('tick', this.detector.periodMs);
+    this.candidacy.start(entries.length === 0);
   }
 
   restore(entry: Entry): void {
@@ -60,85 +192,76 @@ export class Process extends Recovery implements Machine<Json, Entry> {
     this.learner.advance();
   }
 
-  message(from: NodeId, json: Json): void {
-    const message = messageFrom(from, json);
-    if (message === null) return;
-    switch (message.type) {
-      case 'prepare':
-        return this.onPrepare(from, message);
-      case 'promise':
-        return this.onPromise(from, message);
-      case 'propose':
-        return this.onPropose(from, message);
-      case 'accept':
-        return this.onAccept(from, message);
-      case 'nack':
-        return this.onNack(from, message);
-      case 'decided':
-      case 'heartbeat':
-      case 'heartbeatReply':
-        return this.onProgress(from, message);
-      case 'gossip':
-        return this.onGossip(from, message);
-      case 'learn':
-        return this.onLearn(from, message);
-      case 'learnReply':
-        return this.onLearnReply(from, message);
-      case 'state':
-        return this.onState(from, message);
-      case 'fetch':
-        return this.onFetch(from, message);
-      case 'recovering':
-        return this.onRecovering(from, message);
-      case 'recovered':
-        return this.onRecovered(message);
+  tick(): void {
+    this.env.setTimer('tick', this.detector.periodMs);
+    const { phase } = this.proposer;
+    const overdueMs = this.env.now() - 1.5 * this.detector.periodMs;
+    if (phase === 'preparing') {
+      if (this.scout.preparedMs <= overdueMs) this.scout.prepareOthers();
+      this.scout.prepareBeyond();
+    } else if (phase === 'established' && this.candidacy.keepsBallot()) {
+      if (this.scout.preparedMs <= overdueMs) this.scout.prepareMissing();
+      this.commander.repeat(overdueMs);
     }
+    if (this.options.leader.mode === 'any' && this.membership.isMember) {
+      if (this.membership.others.length > 0)
+        this.env.send(this.membership.others, {
+          type: 'gossip',
+          decidedTo: this.learner.decidedTo,
+          asks: this.membership.change !== null,
+        });
+      this.candidacy.watchStuckSlots();
+    }
+    this.membership.tick();
+    this.recovery.askForVote(this.options.leader.mode === 'any' ? this.membership.others : [this.detector.leader]);
+    this.compaction.tick();
+    this.commander.endPeriod();
   }
 
-  timer(name: string): void {
-    if (name === 'tick') this.tick();
-    else if (name === 'election') this.campaign();
-    else if (name === 'backOff') {
-      this.backingOff = false;
-      if (this.hasWork && this.isPassive) this.campaign();
-    }
+  // Phase 1
+
+  onPrepare(from: NodeId, { ballot, from: slot }: Prepare): void {
+    if (this.membership.isOutsider(from, slot - 1)) this.sendGossip(from);
+    else if (this.candidacy.heardCandidate(from, ballot, slot)) this.acceptor.prepare(from, ballot, slot);
   }
 
-  commands(batch: readonly Command[]): void {
-    for (const command of batch) {
-      const { id, op } = command;
-      if (op.type === 'reconfigure') this.reconfigure({ id, op });
-      else this.submit(command);
-    }
-  }
-
-  turn(): void {
-    const { proposer, learner } = this;
+  onPromise(from: NodeId, message: PromisePage): void {
     if (
-      this.election.mode === 'any' &&
-      (proposer.queue.length > 0 || proposer.configuration !== null || proposer.returning.length > 0) &&
-      !this.backingOff &&
-      this.isPassive
+      message.ballot === this.proposer.ballot &&
+      this.proposer.isBehind(message) &&
+      this.compaction.transfer.arriving === null
     )
-      this.campaign();
-    if (
-      proposer.phase === 'established' &&
-      !this.proposeAll() &&
-      proposer.inFlight.size === 0 &&
-      learner.decidedTo > this.announcedTo
-    )
-      this.announceDecided();
-    this.acceptor.flush(this.options.learners === 'broadcast' ? [...this.others, this.env.self] : null);
-    this.endRecovery();
-    this.compact();
+      this.catchUp.ask(from);
+    if (!this.proposer.promised(from, message)) return;
+    for (const vote of message.votes) this.learner.noteReturn(vote);
+    if (from !== this.env.self) this.commander.responseTimes.answered(from, this.env.now() - this.scout.preparedMs);
+    this.decide(message.votes.filter((vote) => vote.ballot === null));
+    if (message.next !== null) this.scout.prepare(from);
+    else if (this.proposer.phase === 'preparing' && this.proposer.hasQuorum) {
+      if (this.recovery.mayCountForgotten) this.candidacy.campaignAnew();
+      else this.establish();
+    }
   }
+
+  establish(): void {
+    this.proposer.establish();
+    if (this.options.leader.mode !== 'any') {
+      this.detector.lead(this.proposer.ballot, this.membership.others);
+      this.commander.takeOver();
+    }
+    this.scout.prepareMissing();
+  }
+
+  // Phase 2
 
   /** Proposes as much as the window allows. Returns false if there was nothing to propose. */
   proposeAll(): boolean {
     let some = false;
     for (let more = true; more && this.proposer.phase === 'established';) {
       const { proposed, decided } = this.proposer.nextProposals(this.env.now());
-      if (proposed.length > 0) this.propose(proposed);
+      this.membership.noteChangeSlot(proposed);
+      this.recovery.noteReturnSlots(proposed);
+      if (proposed.length > 0) this.commander.propose(proposed);
       if (decided.length > 0) this.decide(decided);
       some ||= proposed.length > 0;
       more = decided.length > 0;
@@ -146,129 +269,8 @@ export class Process extends Recovery implements Machine<Json, Entry> {
     return some;
   }
 
-  status(): Status {
-    const { phase, ballot } = this.proposer;
-    const any = this.election.mode === 'any';
-    const leads = phase === 'established';
-    const idle = any ? 'acceptor' : 'follower';
-    const working = any ? 'proposer' : 'leader';
-    return {
-      role: leads
-        ? working
-        : phase === 'preparing'
-          ? 'candidate'
-          : this.acceptor.recovery === null
-            ? idle
-            : 'recovering',
-      leader: any ? null : this.detector.leader,
-      epoch: leads ? ballot : Math.max(this.acceptor.promised, this.detector.leaderBallot),
-      lastSlot: this.acceptor.lastSlot,
-      commitSlot: this.learner.decidedTo,
-      configurations: this.configurations.all,
-    };
-  }
-
-  // Phase 1
-
-  onPrepare(from: NodeId, { ballot, from: slot }: Prepare): void {
-    if (this.isOutsider(from, slot - 1)) {
-      this.sendGossip(from);
-      return;
-    }
-    this.highestBallot = Math.max(this.highestBallot, ballot);
-    if (ballot > this.acceptor.promised && from !== this.detector.leader && this.hasLeader()) return;
-    this.stuckTicks = 0;
-    if (ballot > this.acceptor.promised) this.yieldTo(ballot);
-    // Each new page that the candidate asks for postpones this node's own campaign, or long promises would never end.
-    else if (ballot === this.acceptor.promised && slot > this.lastAskedPage && this.detector.leader === null)
-      this.waitForLeader();
-    if (ballot >= this.acceptor.promised) this.lastAskedPage = slot;
-    this.acceptor.prepare(from, ballot, slot);
-  }
-
-  onPromise(from: NodeId, message: PromisePage): void {
-    if (message.ballot === this.proposer.ballot && this.proposer.isBehind(message) && this.fetching === null)
-      this.catchUp.ask(from);
-    if (!this.proposer.promised(from, message)) return;
-    for (const vote of message.votes) this.learner.noteReturn(vote);
-    if (from !== this.env.self) this.responseTimes.answered(from, this.env.now() - this.preparedMs);
-    this.decide(message.votes.filter((vote) => vote.ballot === null));
-    if (message.next !== null) this.prepare(from);
-    else if (this.proposer.phase === 'preparing' && this.proposer.hasQuorum) {
-      if (this.mayCountForgotten) this.campaignAnew();
-      else this.establish();
-    }
-  }
-
-  campaignAnew(): void {
-    this.proposer.lose();
-    this.campaign();
-  }
-
-  establish(): void {
-    this.proposer.establish();
-    if (this.election.mode !== 'any') {
-      this.detector.lead(this.proposer.ballot, this.others);
-      this.announcedTo = -1;
-    }
-    this.prepareMissing();
-  }
-
-  /**
-   * A node that refuses because of its own ballot has only missed this leader, and the others have promised it nothing.
-   * The leader then goes on in a higher ballot, which takes one round trip.
-   */
-  onNack(from: NodeId, { promised }: Nack): void {
-    this.highestBallot = Math.max(this.highestBallot, promised);
-    if (promised <= this.proposer.ballot) return;
-    const wasMissed = this.isStableLeader && promised % BALLOT_STEP === numberOf(from);
-    if (wasMissed && this.hearsQuorum(Infinity)) this.campaignAnew();
-    else this.lose();
-  }
-
-  /** Whether a phase-2 quorum for this ballot answers this leader. */
-  hearsQuorum(ballot: number): boolean {
-    const { members } = this.configurations.at(this.learner.decidedTo + 1);
-    return this.quorums.phase2(ballot, members, (member) => this.detector.hears(member));
-  }
-
-  // Phase 2
-
-  propose(values: readonly Proposal[]): void {
-    const { ballot } = this.proposer;
-    this.noteChangeSlot(values);
-    this.noteReturnSlots(values);
-    for (let first = 0; first < values.length;) {
-      const members = this.membersAt(values[first]);
-      const alike = values.slice(first, first + countThatFits(values, first, this.env.maxMessageBytes));
-      const end = alike.findIndex((value) => this.membersAt(value) !== members);
-      const page = end < 0 ? alike : alike.slice(0, end);
-      first += page.length;
-      const to = this.askedOf(members).filter((member) => member !== this.env.self);
-      if (to.length > 0)
-        this.env.sendBeforeDurable(to, { type: 'propose', ballot, decidedTo: this.learner.decidedTo, values: page });
-      this.acceptor.propose(this.env.self, ballot, page);
-    }
-    if (this.options.thrifty) return;
-    this.announcedTo = this.learner.decidedTo;
-    this.announcedToAll = true;
-  }
-
-  membersAt(value: Proposal | undefined): readonly NodeId[] {
-    return this.configurations.at(value?.slot ?? 0).members;
-  }
-
-  /** The acceptors that get a proposal: all, or with thrifty sending the quickest phase-2 quorum. */
-  askedOf(members: readonly NodeId[]): readonly NodeId[] {
-    return this.options.thrifty
-      ? this.quorums.quickest(this.proposer.ballot, members, (member) => this.responseTimes.of(member))
-      : members;
-  }
-
   onPropose(from: NodeId, { ballot, decidedTo, values }: Propose): void {
-    this.heardProposer(from, ballot, decidedTo);
-    this.stuckTicks = 0;
-    if (ballot > this.acceptor.promised && ballot > this.proposer.ballot) this.lose();
+    this.candidacy.heardProposal(from, ballot, decidedTo);
     // Values too far ahead may become acceptable once the decisions in this message are applied.
     if (values.some(({ slot }) => !this.configurations.isOpen(slot, this.learner.decidedTo)))
       this.decideVotes(ballot, decidedTo);
@@ -280,109 +282,126 @@ export class Process extends Recovery implements Machine<Json, Entry> {
   onAccept(from: NodeId, message: Accept): void {
     if (message.ballot === this.proposer.ballot) {
       this.detector.answered(from);
-      this.noteTime(from, message);
+      this.commander.noteTime(from, message);
     } else if (this.options.learners === 'broadcast') this.learnFrom(from, message);
     const chosen = this.proposer.accepted(from, message);
     if (chosen.length === 0) return;
-    this.duels = 0;
-    this.noteReturnsChosen(chosen);
+    this.candidacy.succeeded();
+    this.recovery.noteReturnsChosen(chosen);
     this.decide(chosen);
   }
 
-  noteTime(from: NodeId, { slots }: Accept): void {
-    const flight = from === this.env.self ? undefined : this.proposer.inFlight.get(slots[0]?.[0] ?? 0);
-    if (flight !== undefined) this.responseTimes.answered(from, this.env.now() - flight.sentMs);
-  }
+  // Decisions
 
-  // Once per period: heartbeats, retransmissions and gossip
-
-  tick(): void {
-    this.env.setTimer('tick', this.periodMs);
-    const { phase } = this.proposer;
-    const overdueMs = this.env.now() - 1.5 * this.periodMs;
-    if (phase === 'preparing') {
-      if (this.preparedMs <= overdueMs) this.prepareOthers();
-      this.prepareBeyond();
-    } else if (phase === 'established') this.leaderTick(overdueMs);
-    if (this.election.mode === 'any' && this.isMember) {
-      if (this.others.length > 0)
-        this.env.send(this.others, { type: 'gossip', decidedTo: this.learner.decidedTo, asks: this.change !== null });
-      this.watchStuckSlots();
+  /**
+   * Stores and commits decided values. Commands of this node's clients that lost their slot to another value are
+   * submitted again.
+   */
+  decide(values: readonly Proposal[]): void {
+    const fresh = values.filter((value) => !this.learner.has(value.slot));
+    const unvoted = fresh.filter((value) => !this.acceptor.holds(value));
+    if (unvoted.length > 0) this.env.persist({ type: 'learned', values: unvoted.map(valueOf) });
+    const returned: Command[] = [];
+    for (const value of fresh) {
+      this.noteDecided(value);
+      if (!this.proposer.settle(value)) this.candidacy.lose();
+      returned.push(...this.proposer.returned(value));
+      this.membership.onSlotDecided(value);
     }
-    this.watchChange();
-    this.askForVote();
-    this.tickTransfers();
-    if (this.fetching === null) this.catchUp.tick();
-    this.announcedToAll = false;
+    this.advance();
+    for (const command of returned) this.candidacy.submit(command);
+  }
+
+  noteDecided(value: Proposal): void {
+    this.acceptor.updateIndex(value);
+    this.learner.learn(value);
+    this.tally.forget(value.slot);
+  }
+
+  /** Commits what it can, and reacts to configurations that have changed by that. */
+  advance(): void {
+    this.learner.advance();
+    if (!this.membership.adapt()) return;
+    const { latest, members } = this.configurations;
+    if (this.proposer.phase === 'established') this.scout.prepareMissing();
+    const { leader } = this.detector;
+    if (latest.settled && leader !== null && this.membership.isMember && !members.includes(leader))
+      this.detector.leader = null;
+    if (!latest.settled || latest.change === null) return;
+    this.commander.tellRemoved(latest.change.op);
+    if (!this.membership.isMember && this.proposer.phase !== 'idle') this.candidacy.stepDown();
   }
 
   /**
-   * Sends heartbeats and retransmissions. A leader that no phase-2 quorum answers steps down for one that has a quorum.
+   * Handles a proposer's message that all slots up to `decidedTo` are decided. In a slot where this node accepted a
+   * value in the proposer's ballot, that value is the decided one. A vote of another ballot says nothing.
    */
-  leaderTick(overdueMs: number): void {
-    if (this.isElected && !this.hearsQuorum(Infinity)) {
-      this.proposer.lose();
-      this.becomeFollower('no-quorum');
-      return;
+  decideVotes(ballot: number, decidedTo: number): void {
+    const values: Proposal[] = [];
+    const last = Math.min(decidedTo, this.acceptor.lastAccepted);
+    for (let slot = this.learner.decidedTo + 1; slot <= last; slot++) {
+      const vote = this.acceptor.votes.get(slot);
+      if (vote?.ballot === ballot && !this.learner.has(slot)) values.push(vote);
     }
-    if (
-      this.quorums.isEarly(this.proposer.ballot) &&
-      this.fallBackToMajorities(this.election.mode === 'any' || this.hearsQuorum(this.proposer.ballot))
-    )
-      return;
-    if (this.preparedMs <= overdueMs) this.prepareMissing();
-    for (const member of this.configurations.members) if (member !== this.env.self) this.resend(member, overdueMs);
-    this.proposer.resent(overdueMs, this.env.now());
-    const untold = this.announcedToAll ? (this.change?.command.op.add ?? []) : this.others;
-    if (this.election.mode === 'any' || untold.length === 0) return;
-    this.env.send(untold, this.progressMessage('heartbeat'));
-    this.heartbeatMs = this.env.now();
-    if (!this.announcedToAll) this.announcedTo = this.learner.decidedTo;
+    if (values.length > 0) this.decide(values);
   }
 
-  /**
-   * Ends the early ballots of `allAboard` if an acceptor does not answer, and campaigns with ordinary quorums. Returns
-   * whether it did.
-   */
-  fallBackToMajorities(hearsAll: boolean): boolean {
-    const sinceMs = this.proposer.waitingSinceMs;
-    if (hearsAll && (sinceMs === null || this.env.now() - sinceMs < this.options.timeoutMs[0])) return false;
-    this.allAboardFailed = true;
-    this.proposer.lose();
-    this.campaign();
-    return true;
+  /** Counts acceptances under `learners: broadcast`. */
+  learnFrom(from: NodeId, message: Accept): void {
+    const votes = this.tally.add(from, message).flatMap((slot) => this.acceptor.votes.get(slot) ?? []);
+    const values = votes.filter((vote) => vote.ballot === message.ballot);
+    if (values.length > 0) this.decide(values);
   }
 
-  /**
-   * Sends overdue proposals again: one message per period, and twice as many as before while those are accepted. This
-   * happens only by the timer, because answers may be duplicated.
-   */
-  resend(acceptor: NodeId, overdueMs: number): void {
-    const overdue = this.proposer.overdue(acceptor, overdueMs);
-    const [next] = overdue;
-    if (next === undefined) return;
-    this.responseTimes.silent(acceptor);
-    const messages = this.resends.allowed(acceptor, next.slot, this.env.now());
-    for (let first = 0, sent = 0; first < overdue.length && sent < messages; sent++) {
-      const values = overdue.slice(first, first + countThatFits(overdue, first, this.env.maxMessageBytes));
-      first += values.length;
-      this.env.sendBeforeDurable(acceptor, {
-        type: 'propose',
-        ballot: this.proposer.ballot,
-        decidedTo: this.learner.decidedTo,
-        values,
-      });
+  onProgress(from: NodeId, message: ProgressMessage): void {
+    if (message.type === 'heartbeatReply') {
+      if (message.ballot === this.proposer.ballot) {
+        this.detector.answered(from);
+        this.commander.heartbeatAnswered(from);
+      }
+      this.membership.onJoinerProgress(from, message.decidedTo);
+    } else {
+      if (message.type === 'heartbeat' && message.ballot < this.acceptor.promised)
+        this.acceptor.refuse(from, message.ballot);
+      else this.candidacy.heardProposer(from, message.ballot, message.decidedTo);
+      this.decideVotes(message.ballot, message.decidedTo);
+      if (message.type === 'heartbeat' && this.acceptor.recovery === null)
+        this.env.send(from, { type: 'heartbeatReply', ballot: message.ballot, decidedTo: this.learner.decidedTo });
     }
+    this.catchUp.noteProgress(from, message.decidedTo);
   }
 
-  /**
-   * Under `any`, some node must finish a slot whose proposer is gone. It campaigns after two periods without progress.
-   */
-  watchStuckSlots(): void {
-    const { decidedTo } = this.learner;
-    const stuck = this.acceptor.lastSlot > decidedTo && decidedTo === this.stuckAt && this.isPassive;
-    this.stuckTicks = stuck ? this.stuckTicks + 1 : 0;
-    this.stuckAt = decidedTo;
-    if (this.stuckTicks >= 2) this.backOff();
+  onGossip(from: NodeId, { decidedTo, asks }: Gossip): void {
+    this.catchUp.noteProgress(from, decidedTo);
+    this.membership.onJoinerProgress(from, decidedTo);
+    if ((asks && !this.membership.isMember) || this.membership.isOutsider(from, decidedTo)) this.sendGossip(from);
+  }
+
+  sendGossip(to: NodeId): void {
+    this.env.send(to, { type: 'gossip', decidedTo: this.learner.decidedTo, asks: false });
+  }
+
+  onLearnReply(from: NodeId, { decidedTo, values }: LearnReply): void {
+    const before = this.learner.decidedTo;
+    this.decide(values);
+    this.catchUp.answered(from, decidedTo, before);
+  }
+
+  received(installed: Installed | null): void {
+    if (installed === null) return;
+    this.install(installed);
+    this.env.checkpoint(this.compaction.shortLog(installed.state, installed.at));
+    this.advance();
+    if (this.proposer.phase === 'preparing') this.scout.prepareOthers();
+  }
+
+  install(installed: Installed): void {
+    this.compaction.install(installed);
+    const { at } = installed;
+    this.tally.forgetTo(at.slot);
+    // These slots may have been decided in a higher ballot, so this one must not be named beside them again.
+    const waited = this.proposer.returnedTo(at.slot);
+    if (this.proposer.phase === 'established') this.candidacy.lose();
+    for (const command of waited) this.candidacy.submit(command);
   }
 }

@@ -185,3 +185,21 @@ describe('phase 2', () => {
     expect(subject.overdue('n3', 100)).toEqual([]);
   });
 });
+
+test('the congestion window halves while values are late, and grows back to the window', () => {
+  const subject = established({ window: 128 });
+  for (let number = 1; number <= 200; number++) subject.enqueue(command(number));
+  const { proposed } = subject.nextProposals(0);
+  const after = (atMs: number) => {
+    subject.resent(atMs - 75, atMs);
+    return subject.congestionWindow;
+  };
+  expect([50, 100, 200, 300].map(after)).toEqual([128, 64, 32, 32]);
+  for (const value of proposed) {
+    subject.settle(value);
+    subject.learner.learn(value);
+  }
+  subject.learner.advance();
+  expect(subject.nextProposals(300).proposed).toHaveLength(32);
+  expect(Array.from({ length: 7 }, () => after(300))).toEqual([40, 50, 63, 79, 99, 124, 128]);
+});

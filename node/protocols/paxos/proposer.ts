@@ -23,11 +23,14 @@ export type NextProposals = { readonly proposed: readonly Proposal[]; readonly d
 
 /** Commands that may wait for a slot; further ones are refused. */
 const MAX_QUEUED = 8192;
+const LEAST_WINDOW = 32;
 
 export class Proposer {
   readonly learner: Learner;
   readonly quorums: Quorums;
   readonly window: number;
+  /** How many values may be in flight now: fewer than `window` after a quorum has not answered in time. */
+  congestionWindow: number;
   readonly bypass: boolean;
   phase: 'idle' | 'preparing' | 'established' | 'lost' = 'idle';
   ballot = 0;
@@ -58,7 +61,18 @@ export class Proposer {
     this.learner = learner;
     this.quorums = quorums;
     this.window = limits.window;
+    this.congestionWindow = limits.window;
     this.bypass = limits.phase1Bypass;
+  }
+
+  /** Whether it neither holds a ballot nor asks for one. */
+  get isPassive(): boolean {
+    return this.phase === 'idle' || this.phase === 'lost';
+  }
+
+  /** Whether something waits for a slot. */
+  get hasValues(): boolean {
+    return this.queue.length > 0 || this.configuration !== null || this.returning.length > 0;
   }
 
   /** Takes a command of this node's clients. A repeated one waits for the slot that it has. Returns false if full. */
@@ -155,7 +169,7 @@ export class Proposer {
   nextProposals(nowMs: number): NextProposals {
     const proposed: Proposal[] = [];
     const decided: Proposal[] = [];
-    while (this.inFlight.size < this.window) {
+    while (this.inFlight.size < this.congestionWindow) {
       const next = this.nextValue();
       if (next === null) break;
       if (next.decided) decided.push(next.value);
@@ -286,22 +300,29 @@ export class Proposer {
     return commands;
   }
 
-  /** Values sent before a time that this acceptor has not accepted, oldest first. */
+  /**
+   * Values proposed before a time that this acceptor has not accepted, oldest first. None while the oldest is on its
+   * way again: nothing after it can be committed without it.
+   */
   overdue(acceptor: NodeId, sentBeforeMs: number): readonly Proposal[] {
     const values: Proposal[] = [];
-    for (const { value, voters, sentMs } of this.inFlight.values()) {
-      if (
-        sentMs <= sentBeforeMs &&
-        !voters.has(acceptor) &&
-        this.learner.configurations.at(value.slot).members.includes(acceptor)
-      )
-        values.push(value);
+    for (const { value, voters, sinceMs, sentMs } of this.inFlight.values()) {
+      if (voters.has(acceptor) || !this.learner.configurations.at(value.slot).members.includes(acceptor)) continue;
+      if ((values.length === 0 ? sentMs : sinceMs) > sentBeforeMs) break;
+      values.push(value);
     }
     return values;
   }
 
+  /** Called once a period. Halves the congestion window if many values are late, and lets it grow otherwise. */
   resent(sentBeforeMs: number, nowMs: number): void {
-    for (const flight of this.inFlight.values()) if (flight.sentMs <= sentBeforeMs) flight.sentMs = nowMs;
+    const late = [...this.inFlight.values()].filter(({ sentMs }) => sentMs <= sentBeforeMs);
+    for (const flight of late) flight.sentMs = nowMs;
+    const { congestionWindow: before } = this;
+    // Single late values were lost by chance, and say nothing about what the links carry.
+    const isCongested = 4 * late.length > this.inFlight.size;
+    const next = isCongested ? Math.max(LEAST_WINDOW, Math.floor(before / 2)) : Math.ceil(before * 1.25);
+    this.congestionWindow = Math.min(this.window, next);
   }
 
   /** When the oldest value in flight was first proposed; null if there is none. */

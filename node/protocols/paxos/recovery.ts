@@ -13,8 +13,12 @@
 // If too many nodes have lost their disks for a phase-2 quorum, there is no service.
 
 import type { NodeId } from '../../contract.ts';
-import { Compaction } from './compaction.ts';
+import type { Acceptor } from './acceptor.ts';
+import type { Compaction } from './compaction.ts';
+import type { Learner } from './learner.ts';
 import type { Recovered, Recovering } from './messages.ts';
+import type { PaxosEnv } from './options.ts';
+import type { Proposer } from './proposer.ts';
 import type { Proposal } from './values.ts';
 
 const NUMBERS = 2 ** 32;
@@ -24,26 +28,38 @@ const PERIODS_PER_HELPER = 10;
 /** The no-op for a node: where it was proposed, and whether it was accepted by a quorum in that ballot. */
 type Return = { readonly recovery: number; readonly ballot: number; readonly slot: number | null; chosen: boolean };
 
-export abstract class Recovery extends Compaction {
+export class Recovery {
+  readonly env: PaxosEnv;
+  readonly learner: Learner;
+  readonly acceptor: Acceptor;
+  readonly proposer: Proposer;
+  readonly compaction: Compaction;
   returns = new Map<NodeId, Return>();
   /** What the node itself waits for. */
   recovered: Recovered | null = null;
   periodsWithoutVote = 0;
 
+  constructor(parts: Pick<Recovery, 'env' | 'learner' | 'acceptor' | 'proposer' | 'compaction'>) {
+    this.env = parts.env;
+    this.learner = parts.learner;
+    this.acceptor = parts.acceptor;
+    this.proposer = parts.proposer;
+    this.compaction = parts.compaction;
+  }
+
   // The node
 
-  beginRecovery(): void {
+  begin(): void {
     const recovery = Math.floor(this.env.random() * NUMBERS);
     this.acceptor.recovery = recovery;
     this.env.persist({ type: 'recovery', recovery });
   }
 
-  /** Called once per period. */
-  askForVote(): void {
+  /** Called once per period. `helpers` are asked in turn. */
+  askForVote(helpers: readonly (NodeId | null)[]): void {
     const { recovery } = this.acceptor;
     if (recovery === null) return;
-    const helper = Math.floor(this.periodsWithoutVote++ / PERIODS_PER_HELPER) % Math.max(1, this.others.length);
-    const to = this.election.mode === 'any' ? this.others[helper] : this.detector.leader;
+    const to = helpers[Math.floor(this.periodsWithoutVote++ / PERIODS_PER_HELPER) % helpers.length];
     if (to !== undefined && to !== null && to !== this.env.self)
       this.env.send(to, { type: 'recovering', recovery, decidedTo: this.learner.decidedTo });
   }
@@ -53,23 +69,22 @@ export abstract class Recovery extends Compaction {
   }
 
   /** The rewritten log has the promise, and ends the recovery in the same write. */
-  endRecovery(): void {
+  end(): void {
     if (this.recovered === null || this.learner.decidedTo < this.recovered.slot) return;
     this.acceptor.promised = Math.max(this.acceptor.promised, this.recovered.ballot);
     this.acceptor.recovery = null;
     this.recovered = null;
     const { state, at } = this.env.snapshot();
-    this.rewrite(state, at);
+    this.env.checkpoint(this.compaction.shortLog(state, at));
   }
 
   // The proposer
 
-  onRecovering(from: NodeId, { recovery, decidedTo }: Recovering): void {
-    this.onJoinerProgress(from, decidedTo);
+  onRecovering(from: NodeId, { recovery }: Recovering, mayCampaign: boolean): void {
     const { ballot, phase, returning } = this.proposer;
     const known = this.returns.get(from);
     if (known?.recovery === recovery && known.chosen) this.tellRecovered(from, known);
-    else if (phase !== 'established' && this.election.mode !== 'any') return;
+    else if (phase !== 'established' && !mayCampaign) return;
     else if (known?.recovery !== recovery || known.ballot !== ballot) {
       this.returns.set(from, { recovery, ballot, slot: null, chosen: false });
       if (!returning.includes(from)) returning.push(from);

@@ -1,152 +1,127 @@
-// The leader's side of a membership change by joint consensus (paper §6, dissertation §4.2 and §4.3). There is one
-// change at a time, in three phases:
+// The leader's side of a membership change (paper §6, dissertation §4). There is one change at a time, in three phases:
 //
-//   catching up   new servers receive the log in rounds, without a vote (§4.2.1)
-//   C_old,new     appended after a round that was short enough; applies at once
-//   C_new         appended by the current leader when C_old,new is committed; its commit answers the command
+//   catching up   new members receive the log in rounds, without a vote (§4.2.1)
+//   on the way    C_old,new; or with `membership: single` configurations that differ by one member each
+//   C_new         carries the command, whose commit answers the client
 //
-// A leader that C_new removes finishes the change without counting itself, and steps down when C_new commits.
+// Each configuration is appended when the one before it is committed, also by a later leader, who finds in it where the
+// change leads. This class says what to append; the leader appends it.
 
+import { assert } from '../../assert.ts';
 import type { Command, NodeId, Reconfigure } from '../../contract.ts';
-import type { LogEntry } from './messages.ts';
-import { Recovery } from './recovery.ts';
+import type { Configuration, Membership } from './configurations.ts';
+import type { DurableLog } from './log.ts';
+import type { Progress } from './progress.ts';
 
 /** A new server that is still far behind after this many rounds is too slow for the load. */
 const MAX_ROUNDS = 10;
 /** A new server that is silent for this many of the longest election timeouts is considered dead. */
 const SILENT_TIMEOUTS = 4;
 
-export abstract class Membership extends Recovery {
-  reconfigure(command: Command, { add, remove }: Reconfigure): void {
-    const { latest } = this.configurations;
-    if (latest === null) return;
-    if (this.pendingChange?.command.id === command.id || latest.configuration.change?.id === command.id) return;
-    if (this.pendingChange !== null || latest.slot > this.commitIndex || latest.configuration.old !== undefined) {
-      this.env.reject(command.id, 'busy');
-      return;
-    }
-    const { members } = latest.configuration;
-    const next = [...members.filter((id) => !remove.includes(id)), ...add];
-    if (next.length === 0 || add.some((id) => members.includes(id)) || remove.some((id) => !members.includes(id))) {
-      this.env.reject(command.id, 'malformed');
-      return;
-    }
-    const largest: LogEntry = {
-      term: this.currentTerm,
-      command: null,
-      configuration: { members: next, old: members, change: command },
-    };
-    if (this.bytesOf(largest) > this.batchLimitBytes) {
-      this.env.reject(command.id, 'malformed');
-      return;
-    }
-    this.pendingChange = {
-      command,
-      added: add,
-      members: next,
-      round: 1,
-      upTo: this.log.lastIndex,
-      sinceMs: this.env.now(),
-    };
-    this.updatePeers();
-    this.endRound();
+type CatchingUp = {
+  readonly command: Command;
+  readonly goal: Membership;
+  /** Those who get a vote, and may lack entries. */
+  readonly added: readonly NodeId[];
+  readonly round: number;
+  /** The index that all of them have to reach in this round. */
+  readonly upTo: number;
+  /** Start of this round. */
+  readonly sinceMs: number;
+};
+
+export class MembershipChange {
+  readonly leader: NodeId;
+  readonly timeoutMs: readonly [number, number];
+  readonly oneByOne: boolean;
+  catchingUp: CatchingUp | null = null;
+
+  constructor(leader: NodeId, timeoutMs: readonly [number, number], oneByOne: boolean) {
+    this.leader = leader;
+    this.timeoutMs = timeoutMs;
+    this.oneByOne = oneByOne;
   }
 
-  override followerAdvanced(): void {
-    if (this.pendingChange !== null) this.endRound();
+  /** Servers that receive entries because they may become members. */
+  get joining(): readonly NodeId[] {
+    return this.catchingUp?.added ?? [];
+  }
+
+  /** Begins a change. Returns why it cannot begin, or null; 'known' means that this change is on its way already. */
+  begin(command: Command, op: Reconfigure, log: DurableLog, nowMs: number): 'busy' | 'malformed' | 'known' | null {
+    const { latest } = log.configurations;
+    if (this.catchingUp?.command.id === command.id || latest?.configuration.change?.id === command.id) return 'known';
+    const current = log.committedConfiguration;
+    if (this.catchingUp !== null || current === null || current.change !== undefined) return 'busy';
+    const goal = goalOf(current, op);
+    if (goal === null) return 'malformed';
+    const added = goal.members.filter((id) => !current.members.includes(id));
+    this.catchingUp = { command, goal, added, round: 1, upTo: log.lastIndex, sinceMs: nowMs };
+    return null;
   }
 
   /**
    * A round replicates what the log contained when the round began. After a round that took less than an election
-   * timeout, the new servers lack no more than that, so the change may begin.
+   * timeout, the new servers lack no more than that, so the change may begin. Returns the configuration to append, null
+   * while they catch up, or 'busy' when they are too slow.
    */
-  endRound(): void {
-    const { pendingChange } = this;
-    if (pendingChange === null) return;
-    if (pendingChange.added.some((id) => this.progressOf(id).matchIndex < pendingChange.upTo)) return;
-    const nowMs = this.env.now();
-    if (nowMs - pendingChange.sinceMs < this.timeoutMs[0]) {
-      const { members, command } = pendingChange;
-      const old = this.configurations.latest?.configuration.members ?? [];
-      this.pendingChange = null;
-      this.propose({ term: this.currentTerm, command: null, configuration: { members, old, change: command } });
-    } else if (pendingChange.round === MAX_ROUNDS) this.giveUp('busy');
-    else {
-      const round = pendingChange.round + 1;
-      this.pendingChange = { ...pendingChange, round, upTo: this.log.lastIndex, sinceMs: nowMs };
+  endRound(log: DurableLog, matchOf: (id: NodeId) => number, nowMs: number): Configuration | 'busy' | null {
+    const { catchingUp } = this;
+    if (catchingUp === null || catchingUp.added.some((id) => matchOf(id) < catchingUp.upTo)) return null;
+    const { round, sinceMs } = catchingUp;
+    if (nowMs - sinceMs < this.timeoutMs[0]) {
+      const first = this.firstStep(log);
+      this.catchingUp = null;
+      return first;
     }
+    if (round === MAX_ROUNDS) return 'busy';
+    this.catchingUp = { ...catchingUp, round: round + 1, upTo: log.lastIndex, sinceMs: nowMs };
+    return null;
   }
 
-  propose(entry: LogEntry): void {
-    this.appendAsLeader(entry, this.bytesOf(entry));
-    this.persistAsLeader([entry]);
+  /** Whether a new server has been silent for so long that the change is given up. */
+  isHopeless(progressOf: (id: NodeId) => Progress, nowMs: number): boolean {
+    const silentSinceMs = nowMs - SILENT_TIMEOUTS * this.timeoutMs[1];
+    return this.joining.some((id) => progressOf(id).lastContactMs < silentSinceMs);
   }
 
-  override heartbeat(): void {
-    super.heartbeat();
-    const silentSinceMs = this.env.now() - SILENT_TIMEOUTS * this.timeoutMs[1];
-    if (this.pendingChange?.added.some((id) => this.progressOf(id).lastContactMs < silentSinceMs) === true)
-      this.giveUp('no-quorum');
+  /** The first configuration of the change whose members are catching up. */
+  firstStep({ committedConfiguration: from }: DurableLog): Configuration {
+    assert(this.catchingUp !== null && from !== null, 'a change begins from a committed configuration');
+    const { goal, command: change } = this.catchingUp;
+    const isSame = from.members.length === goal.members.length && from.members.every((id) => goal.members.includes(id));
+    return this.oneByOne || isSame ? this.stepTowards(from, goal, change) : { ...goal, old: from.members, change };
   }
 
-  giveUp(reason: 'busy' | 'no-quorum' | 'not-leader'): void {
-    const { pendingChange } = this;
-    if (pendingChange === null) return;
-    this.pendingChange = null;
-    this.updatePeers();
-    this.env.reject(pendingChange.command.id, reason);
+  /** Adds or removes one member. The leader goes last, so that it can finish the change. */
+  stepTowards(from: Membership, goal: Membership, change: Command): Configuration {
+    const missing = goal.members.filter((id) => !from.members.includes(id));
+    const leaving = from.members.filter((id) => !goal.members.includes(id));
+    if (missing.length + leaving.length <= 1) return goal;
+    const removed = leaving.find((id) => id !== this.leader) ?? leaving[0];
+    const members =
+      missing[0] === undefined ? from.members.filter((id) => id !== removed) : [...from.members, missing[0]];
+    return { ...goal, members, goal, change };
   }
 
-  override leadershipEnded(): void {
-    this.removed = [];
-    this.giveUp('not-leader');
+  /** What follows on this committed configuration, or null if it is the last one of its change. */
+  next(committed: Configuration): { readonly configuration: Configuration; readonly command: Command | null } | null {
+    const { members, learners, old, goal, change } = committed;
+    if (change === undefined) return null;
+    const target: Membership = goal ?? { members, ...(learners === undefined ? {} : { learners }) };
+    const configuration: Configuration = old === undefined ? this.stepTowards(committed, target, change) : target;
+    return { configuration, command: configuration.change === undefined ? change : null };
   }
+}
 
-  override becomeLeader(): void {
-    super.becomeLeader();
-    this.appendNewConfiguration();
-  }
-
-  override committedAfter(before: number): void {
-    const { latest } = this.configurations;
-    if (latest === null || latest.slot <= before || latest.slot > this.commitIndex) return;
-    if (latest.configuration.old !== undefined) this.appendNewConfiguration();
-    else this.newConfigurationCommitted(latest.configuration.members);
-  }
-
-  /** Appends C_new if C_old,new is committed. */
-  appendNewConfiguration(): void {
-    const { latest } = this.configurations;
-    if (
-      this.role !== 'leader' ||
-      latest === null ||
-      latest.slot > this.commitIndex ||
-      latest.configuration.old === undefined
-    )
-      return;
-    const { members, change } = latest.configuration;
-    this.propose({ term: this.currentTerm, command: change ?? null, configuration: { members } });
-  }
-
-  newConfigurationCommitted(members: readonly NodeId[]): void {
-    const matched = new Map([...this.progress].map(([id, { matchIndex }]) => [id, matchIndex]));
-    this.removed = this.role === 'leader' ? this.peers.filter((id) => !members.includes(id)) : [];
-    this.updatePeers();
-    for (const id of this.removed) this.tellRemoved(id, matched.get(id) ?? 0);
-    if (this.role !== 'leader' || members.includes(this.env.self)) return;
-    // This is the last chance to tell the others that C_new is committed: this leader sends no more heartbeats.
-    this.env.sendBeforeDurable(this.peers, this.entriesAfter(this.commitIndex, []));
-    this.becomeFollower(this.currentTerm, null);
-  }
-
-  /**
-   * Tells a removed server once that C_new is committed. A server that misses this message keeps asking for votes, in
-   * vain.
-   */
-  override tellRemoved(follower: NodeId, matchIndex: number): void {
-    const slot = this.configurations.latest?.slot ?? 0;
-    if (!this.removed.includes(follower) || matchIndex < slot) return;
-    this.removed = this.removed.filter((id) => id !== follower);
-    this.env.sendBeforeDurable(follower, this.entriesAfter(slot, []));
-  }
+/** Returns null where the operation does not fit the present members. */
+function goalOf(current: Membership, { add, remove, learn = [] }: Reconfigure): Membership | null {
+  const { members, learners: before = [] } = current;
+  const isHere = (id: NodeId) => members.includes(id) || before.includes(id);
+  const changed = [...add, ...remove, ...learn];
+  const next = [...members.filter((id) => !changed.includes(id)), ...add];
+  const learners = [...before.filter((id) => !changed.includes(id)), ...learn];
+  if (next.length === 0 || add.some((id) => members.includes(id)) || !remove.every(isHere)) return null;
+  if (learn.some((id) => before.includes(id))) return null;
+  return { members: next, ...(learners.length === 0 ? {} : { learners }) };
 }

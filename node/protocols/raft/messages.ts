@@ -3,19 +3,35 @@
 //
 //   preVote · requestVote      candidate → all        asks for a vote
 //   appendEntries              leader → followers     replicates entries; without entries it is a heartbeat
+//   snapshotPart               leader → follower      a part of a state, instead of entries that are forgotten
+//   fetchSnapshot              follower → leader      asks for parts
+//   confirmLeader              leader → followers     does anybody know a later term? Reads wait for the answers
+//   readIndex                  follower → leader      up to which index has a read to wait?
+//   timeoutNow                 leader → follower      be the next leader
 //   …Reply                     the answer to each of them
 //   recovered                  leader → follower      ends the recovery of a server that had lost its disk
 
-import type { Command, Json } from '../../contract.ts';
-import { commandOf, fieldsOf, isNatural, membersOf } from '../../kit/shape.ts';
-import type { Fields } from '../../kit/shape.ts';
-import type { Configuration } from './configurations.ts';
+import type { Command, Env, Json } from '../../contract.ts';
+import { areMembers, form, isBoolean, isCommand, optional, readerByType } from '../../kit/forms.ts';
+import { type Fields, fieldsOf, isNatural, membersOf } from '../../kit/shape.ts';
+import { isStateFetch, isStatePart, type StateFetch, type StatePart } from '../../kit/state-transfer.ts';
+import type { Configuration, LoggedConfiguration } from './configurations.ts';
+import type { Options } from './options.ts';
 
-/** `command` is null for the no-op that begins a term, and for C_old,new. */
-export type LogEntry = {
+/** With leases (lease.ts): the leader's clock when it appended the entry, and whether it gave its lease up then. */
+export type Written = { readonly writtenMs?: number; readonly endsLease?: true };
+/** `command` is null for the no-op that begins a term, and for every configuration but the last one of a change. */
+export type LogEntry = Written & {
   readonly term: number;
   readonly command: Command | null;
   readonly configuration?: Configuration;
+};
+/** The state after the entry at `index`, which stands for all entries up to there. */
+export type Snapshot = Written & {
+  readonly index: number;
+  readonly term: number;
+  readonly configurations: readonly LoggedConfiguration[];
+  readonly state: Json;
 };
 
 /** The `term` of a preVote is the one in which the sender would campaign. */
@@ -62,38 +78,71 @@ export type Refused = OfFollower & {
   readonly conflictIndex: number;
 };
 export type Recovered = { readonly type: 'recovered'; readonly term: number; readonly recovery: number };
-export type Message = RequestVote | RequestVoteReply | AppendEntries | Accepted | Refused | Recovered;
+export type SnapshotPart = StatePart & { readonly type: 'snapshotPart'; readonly term: number };
+export type FetchSnapshot = StateFetch & { readonly type: 'fetchSnapshot'; readonly term: number };
+/** `round` counts up, so that a late reply confirms nothing new. */
+export type Confirmation = {
+  readonly type: 'confirmLeader' | 'confirmLeaderReply';
+  readonly term: number;
+  readonly round: number;
+};
+/** `read` is a number of the follower's. */
+export type ReadIndex = { readonly type: 'readIndex'; readonly term: number; readonly read: number };
+export type ReadIndexReply = {
+  readonly type: 'readIndexReply';
+  readonly term: number;
+  readonly read: number;
+  readonly index: number;
+};
+/** The receiver campaigns as soon as its log has reached `lastLogIndex`. */
+export type TimeoutNow = { readonly type: 'timeoutNow'; readonly term: number; readonly lastLogIndex: number };
+export type Message =
+  | RequestVote
+  | RequestVoteReply
+  | AppendEntries
+  | Accepted
+  | Refused
+  | Recovered
+  | SnapshotPart
+  | FetchSnapshot
+  | Confirmation
+  | ReadIndex
+  | ReadIndexReply
+  | TimeoutNow;
 
 /** One record on disk. Entries have no stored index: it follows from their order and from the truncations. */
 export type DiskEntry =
   | LogEntry
   | { readonly term: number; readonly votedFor: string | null }
   | { readonly truncateFrom: number }
+  /** Stands for all entries up to its index. */
+  | { readonly snapshot: Snapshot }
   /** A recovery begins, or ends with null. */
   | { readonly recovery: number | null };
 
-export function readMessage(json: Json): Message | null {
-  const fields = fieldsOf(json);
-  if (fields === null || !isNatural(fields['term'])) return null;
-  switch (fields['type']) {
-    case 'appendEntries':
-      return isAppendEntries(fields) ? (fields as unknown as AppendEntries) : null;
-    case 'appendEntriesReply':
-      return isAppendEntriesReply(fields) ? (fields as unknown as Accepted | Refused) : null;
-    case 'preVote':
-    case 'requestVote':
-      return isNatural(fields['lastLogIndex']) && isNatural(fields['lastLogTerm'])
-        ? (fields as unknown as RequestVote)
-        : null;
-    case 'preVoteReply':
-    case 'requestVoteReply':
-      return typeof fields['voteGranted'] === 'boolean' ? (fields as unknown as RequestVoteReply) : null;
-    case 'recovered':
-      return isNatural(fields['recovery']) ? (fields as unknown as Recovered) : null;
-    default:
-      return null;
-  }
-}
+export type RaftEnv = Env<Json, DiskEntry, Options>;
+
+const isRequest = form({ term: isNatural, lastLogIndex: isNatural, lastLogTerm: isNatural });
+const isVote = form({ term: isNatural, voteGranted: isBoolean });
+const isMembership = form({ members: areMembers, learners: optional((value) => membersOf(value) !== null) });
+const isChange = form({ old: optional(areMembers), goal: optional(isMembership), change: isCommand });
+
+export const readMessage = readerByType<Message>({
+  appendEntries: form({ term: isNatural }, isAppendEntries),
+  appendEntriesReply: form({ term: isNatural }, isAppendEntriesReply),
+  preVote: isRequest,
+  requestVote: isRequest,
+  preVoteReply: isVote,
+  requestVoteReply: isVote,
+  snapshotPart: form({ term: isNatural }, isStatePart),
+  fetchSnapshot: form({ term: isNatural }, isStateFetch),
+  recovered: form({ term: isNatural, recovery: isNatural }),
+  confirmLeader: form({ term: isNatural, round: isNatural }),
+  confirmLeaderReply: form({ term: isNatural, round: isNatural }),
+  readIndex: form({ term: isNatural, read: isNatural }),
+  readIndexReply: form({ term: isNatural, read: isNatural, index: isNatural }),
+  timeoutNow: form({ term: isNatural, lastLogIndex: isNatural }),
+});
 
 function isAppendEntriesReply(fields: Fields): boolean {
   if (fields['recovery'] !== undefined && !isNatural(fields['recovery'])) return false;
@@ -114,24 +163,15 @@ function isAppendEntries(fields: Fields): boolean {
   for (const entry of entries as readonly Json[]) {
     const read = fieldsOf(entry);
     if (read === null || !isNatural(read['term']) || read['term'] < lastTerm) return false;
-    if (read['command'] !== null && (read['command'] === undefined || commandOf(read['command']) === null))
-      return false;
+    if (read['command'] !== null && !isCommand(read['command'])) return false;
     if (read['configuration'] !== undefined && !isConfiguration(read['configuration'])) return false;
+    if (read['writtenMs'] !== undefined && typeof read['writtenMs'] !== 'number') return false;
     lastTerm = read['term'];
   }
   return entries.length === 0 || lastTerm <= (term as number);
 }
 
 function isConfiguration(value: Json): boolean {
-  const fields = fieldsOf(value);
-  if (fields === null || !isMembers(fields['members'])) return false;
-  const { old, change } = fields;
-  return old === undefined
-    ? change === undefined
-    : isMembers(old) && change !== undefined && commandOf(change) !== null;
-}
-
-function isMembers(value: Json | undefined): boolean {
-  const members = membersOf(value);
-  return members !== null && members.length > 0;
+  const { old, goal, change } = fieldsOf(value) ?? {};
+  return isMembership(value) && (old === undefined && goal === undefined ? change === undefined : isChange(value));
 }

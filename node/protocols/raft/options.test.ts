@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import type { ExpectedLoad, Facts } from '../../contract.ts';
-import { DEFAULTS, expected, resolve } from './options.ts';
+import { DEFAULTS, election, expected, readsDiffer, resolve } from './options.ts';
 
 const RTT_MS: { readonly [pair: string]: number } = {
   'n1 n2': 20,
@@ -32,7 +32,7 @@ const near = facts({ oneWayMs: {} });
 describe('the election timeout', () => {
   test("is the paper's where the network allows it, else derived from the largest round trip", () => {
     expect(resolve(DEFAULTS, near)).toEqual({
-      options: { electionTimeoutMs: [150, 300], preVote: true, leader: null },
+      options: { ...DEFAULTS, electionTimeoutMs: [150, 300] },
       problems: [],
     });
     expect(resolve(DEFAULTS, facts()).options.electionTimeoutMs).toEqual([455, 910]);
@@ -80,7 +80,7 @@ test('PreVote is on or off', () => {
 describe('the pinned leader', () => {
   test("is the experiment's", () => {
     expect(resolve(DEFAULTS, { ...near, leader: 'n2' })).toEqual({
-      options: { electionTimeoutMs: [150, 300], preVote: true, leader: 'n2' },
+      options: { ...DEFAULTS, electionTimeoutMs: [150, 300], leader: 'n2' },
       problems: [],
     });
     expect(resolve({ ...DEFAULTS, leader: 'n2' }, { ...near, leader: 'n2' }).problems).toEqual([]);
@@ -127,4 +127,60 @@ describe('the expected latency', () => {
       [27, 28],
     ]);
   });
+});
+
+describe('reads', () => {
+  const read = (options: Partial<typeof DEFAULTS>, more: Partial<ExpectedLoad> = {}) =>
+    expected({ ...DEFAULTS, ...options }, facts({ leader: 'n1' }), {
+      client: 'paris',
+      entry: 'n2',
+      leader: 'n1',
+      atFollower: 'forward',
+      ratePerSecond: null,
+      operation: 'read',
+      ...more,
+    })?.map(({ fromMs }) => fromMs);
+
+  test('cost what a write does, or the answers of a majority, or only the way to the leader', () => {
+    expect(read({ reads: 'log' })).toEqual([2 + 20 + 21]);
+    expect(read({ reads: 'index' })).toEqual([2 + 20 + 20]);
+    expect(read({ reads: 'lease' })).toEqual([2 + 20]);
+    expect(read({ reads: 'lease' }, { operation: 'write' })).toEqual([2 + 20 + 21]);
+  });
+
+  test('at a follower are served there by index, so nobody is sent on to the leader', () => {
+    expect(read({ reads: 'index' }, { atFollower: 'redirect' })).toEqual([2 + 20 + 20]);
+    expect(read({ reads: 'lease' }, { atFollower: 'redirect' })).toEqual([2 + 6]);
+  });
+
+  test('by lease get its length and the error of the clocks from the plan', () => {
+    const resolved = (given: Partial<typeof DEFAULTS>, clockErrorMs: number) => {
+      const { options, problems } = resolve({ ...DEFAULTS, reads: 'lease', ...given }, { ...near, clockErrorMs });
+      return [options.leaseMs, options.clockErrorMs, problems.map(({ message }) => message)];
+    };
+    expect(resolved({}, 20)).toEqual([300, 20, []]);
+    expect(resolved({}, 150)).toEqual([300, 150, [expect.stringMatching(/300 ms never holds .* more than 300 ms/)]]);
+    expect(resolved({ clockErrorMs: 5 }, 20)).toEqual([300, 5, [expect.stringMatching(/20 ms off, which is more/)]]);
+    expect(resolved({ leaseMs: -1 }, 0)[2]).toEqual(['is auto or milliseconds, not -1']);
+  });
+});
+
+test('regions that should lead become their nodes, and unknown ones are named', () => {
+  const regions = { n1: 'oslo', n2: 'rome', n3: 'rome' };
+  const preferred = (preferredLeaders: readonly string[]) =>
+    resolve({ ...DEFAULTS, preferredLeaders }, { ...near, regions });
+  expect(preferred(['rome', 'n1']).options.preferredLeaders).toEqual(['n2', 'n3', 'n1']);
+  expect(preferred(['bonn']).problems).toEqual([
+    { level: 'error', option: 'preferredLeaders', message: 'names bonn; there are n1, n2, n3, oslo, rome' },
+  ]);
+});
+
+test('reads and changes of membership take only their own words, and reads outside the log cost something else', () => {
+  const { problems } = resolve({ ...DEFAULTS, reads: 'never' as 'log' }, facts());
+  expect(problems).toMatchObject([{ level: 'error', option: 'reads' }]);
+  expect([readsDiffer(DEFAULTS), readsDiffer({ ...DEFAULTS, reads: 'index' })]).toEqual([false, true]);
+});
+
+test('an election needs a majority', () => {
+  expect(election(DEFAULTS, facts()).votes).toBe(2);
 });

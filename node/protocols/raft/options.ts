@@ -1,7 +1,9 @@
 // Raft's options, their resolution when a run is planned, and the formula for the expected latency.
 
-import type { Advice, Election, Expected, ExpectedLoad, Facts, NodeId, Problem } from '../../contract.ts';
-import { largestRoundTripMs, roundTripMs, withGroupCommit } from '../../kit/latency.ts';
+import type { Advice, Election, Expected, ExpectedLoad, Facts, NodeId } from '../../contract.ts';
+import { DEFAULT_TIMEOUT_MS, resolveTimeoutMs } from '../../kit/election-timeout.ts';
+import { roundTripMs, withGroupCommit } from '../../kit/latency.ts';
+import { Problems, type Resolved } from '../../kit/problems.ts';
 import { majorityOf } from '../../kit/quorum.ts';
 
 export type Options = {
@@ -15,19 +17,42 @@ export type Options = {
    * election, for comparison.
    */
   readonly preVote: boolean;
+  /**
+   * How clients read. `log`: a read is a log entry. `index`: the node that was asked serves it, once a majority has
+   * confirmed the leader. `lease`: the leader answers alone while its newest entry is young.
+   */
+  readonly reads: 'log' | 'index' | 'lease';
+  /**
+   * The length of a lease. After the loss of a leader, the next one commits nothing before it has passed. 'auto' is the
+   * longest election timeout.
+   */
+  readonly leaseMs: number | 'auto';
+  /**
+   * By how much a clock may be off at most for leases to be safe. 'auto' is what the plan allows for. A smaller value
+   * shows what happens with worse clocks than expected.
+   */
+  readonly clockErrorMs: number | 'auto';
+  /** Nodes or regions that should lead, best first. Leadership returns there once they can. */
+  readonly preferredLeaders: readonly string[];
+  /** `joint`: any change by joint consensus. `single`: one member after the other (dissertation §4.1). */
+  readonly membership: 'joint' | 'single';
   /** The pinned leader, set by the experiment's `leader`: it starts an election at once when it first starts. */
   readonly leader: NodeId | null;
 };
 
-export const DEFAULTS: Options = { electionTimeoutMs: 'auto', preVote: true, leader: null };
+export const DEFAULTS: Options = {
+  electionTimeoutMs: 'auto',
+  preVote: true,
+  reads: 'log',
+  leaseMs: 'auto',
+  clockErrorMs: 'auto',
+  preferredLeaders: [],
+  membership: 'joint',
+  leader: null,
+};
 
-/** The range that the paper recommends (§9.3). */
-const DEFAULT_TIMEOUT_MS: readonly [number, number] = [150, 300];
-/**
- * Round trips in the shortest election timeout. A pre-vote and a vote take two; the rest leaves room for lost
- * heartbeats (paper §5.6: broadcast time ≪ election timeout).
- */
-const ROUND_TRIPS = 5;
+const READS: readonly Options['reads'][] = ['log', 'index', 'lease'];
+const MEMBERSHIP: readonly Options['membership'][] = ['joint', 'single'];
 
 /** Heartbeats in the shortest election timeout. */
 export const HEARTBEATS = 3;
@@ -37,68 +62,93 @@ export function timeoutMsOf(options: Options): readonly [number, number] {
   return options.electionTimeoutMs === 'auto' ? DEFAULT_TIMEOUT_MS : options.electionTimeoutMs;
 }
 
-function isRange(value: unknown): value is readonly [number, number] {
-  return (
-    Array.isArray(value) &&
-    value.length === 2 &&
-    value.every((item) => typeof item === 'number' && Number.isFinite(item)) &&
-    value[0] >= 1 &&
-    value[1] > value[0]
-  );
-}
+/** What a machine works with: complete, also for the options of a plan that was stored before they existed. */
+export type Settings = Pick<Options, 'preVote' | 'reads' | 'preferredLeaders' | 'membership' | 'leader'> & {
+  readonly leaseMs: number;
+  readonly clockErrorMs: number;
+};
 
-function resolveTimeoutMs(given: unknown, facts: Facts, problems: Problem[]): readonly [number, number] {
-  const roundTripMs = largestRoundTripMs(facts) + facts.fsyncMs;
-  const leastMs = Math.ceil(ROUND_TRIPS * roundTripMs);
-  const automatic = leastMs <= DEFAULT_TIMEOUT_MS[0] ? DEFAULT_TIMEOUT_MS : ([leastMs, 2 * leastMs] as const);
-  if (given === 'auto') return automatic;
-  const option = 'electionTimeoutMs';
-  if (!isRange(given)) {
-    problems.push({
-      level: 'error',
-      option,
-      message: `is auto or a rising range of milliseconds such as [150, 300], not ${JSON.stringify(given)}`,
-    });
-    return automatic;
-  }
-  if (given[0] < leastMs) {
-    const message =
-      `${given[0]} ms is less than ${ROUND_TRIPS} of the largest round trips (${roundTripMs} ms with a durable ` +
-      `write): expect elections without a failure; auto takes [${automatic.join(', ')}]`;
-    problems.push({ level: 'warning', option, message });
-  }
-  return given;
+export function settingsOf(options: Options): Settings {
+  const complete = { ...DEFAULTS, ...options };
+  const { leaseMs, clockErrorMs } = complete;
+  return {
+    ...complete,
+    leaseMs: leaseMs === 'auto' ? timeoutMsOf(options)[1] : leaseMs,
+    clockErrorMs: clockErrorMs === 'auto' ? 0 : clockErrorMs,
+  };
 }
 
 /** Called when a run is planned. */
-export function resolve(
-  options: Options,
-  facts: Facts,
-): { readonly options: Options; readonly problems: readonly Problem[] } {
-  const problems: Problem[] = [];
+export function resolve(options: Options, facts: Facts): Resolved<Options> {
+  const problems = new Problems();
   const given = options.leader;
   if (given !== null && given !== facts.leader) {
     const pinned = facts.leader === null ? 'the experiment pins none' : `the experiment pins ${facts.leader}`;
-    problems.push({
-      level: 'error',
-      option: 'leader',
-      message: `is ${JSON.stringify(given)}, but ${pinned}: pin it by the experiment's own leader`,
-    });
+    problems.refuse('leader', `is ${JSON.stringify(given)}, but ${pinned}: pin it by the experiment's own leader`);
   }
-  if (typeof options.preVote !== 'boolean')
-    problems.push({
-      level: 'error',
-      option: 'preVote',
-      message: `is true or false, not ${JSON.stringify(options.preVote)}`,
-    });
+  if (typeof options.preVote !== 'boolean') problems.wrong('preVote', 'true or false', options.preVote);
+  const electionTimeoutMs = resolveTimeoutMs('electionTimeoutMs', options.electionTimeoutMs, facts, problems);
   return {
     options: {
-      electionTimeoutMs: resolveTimeoutMs(options.electionTimeoutMs, facts, problems),
+      electionTimeoutMs,
       preVote: options.preVote,
+      reads: problems.oneOf('reads', READS, options.reads),
+      ...resolveLease(options, facts, electionTimeoutMs, problems),
+      preferredLeaders: resolvePreferred(options.preferredLeaders, facts, problems),
+      membership: problems.oneOf('membership', MEMBERSHIP, options.membership),
       leader: facts.leader,
     },
-    problems,
+    problems: problems.all,
   };
+}
+
+const isMs = (value: unknown): value is number => typeof value === 'number' && Number.isFinite(value) && value >= 0;
+
+/** Both sides of a lease allow for two clock errors, so a shorter one is over as soon as it begins. */
+function resolveLease(
+  { reads, leaseMs: givenMs, clockErrorMs: givenErrorMs }: Options,
+  facts: Facts,
+  [, longestMs]: readonly [number, number],
+  problems: Problems,
+): Pick<Options, 'leaseMs' | 'clockErrorMs'> {
+  const given = { leaseMs: givenMs, clockErrorMs: givenErrorMs };
+  for (const option of ['leaseMs', 'clockErrorMs'] as const) {
+    const value = given[option];
+    if (value !== 'auto' && !isMs(value)) problems.wrong(option, 'auto or milliseconds', value);
+  }
+  if (reads !== 'lease') return given;
+  const leaseMs = isMs(givenMs) ? givenMs : longestMs;
+  const clockErrorMs = isMs(givenErrorMs) ? givenErrorMs : facts.clockErrorMs;
+  if (leaseMs <= 2 * clockErrorMs)
+    problems.warn(
+      'leaseMs',
+      `a lease of ${leaseMs} ms never holds with clocks that may be ${clockErrorMs} ms off: reads ask the other ` +
+        `nodes; more than ${2 * clockErrorMs} ms would help`,
+    );
+  else if (clockErrorMs < facts.clockErrorMs)
+    problems.warn(
+      'clockErrorMs',
+      `clocks may be ${facts.clockErrorMs} ms off, which is more: reads may be stale after a change of leader`,
+    );
+  return { leaseMs, clockErrorMs };
+}
+
+/** Regions become their nodes. */
+function resolvePreferred(given: unknown, { members, regions = {} }: Facts, problems: Problems): readonly NodeId[] {
+  const option = 'preferredLeaders';
+  if (!Array.isArray(given) || !given.every((name) => typeof name === 'string')) {
+    const message = `is a list of nodes or regions such as [${members.slice(0, 2).join(', ')}], best first`;
+    problems.refuse(option, message);
+    return [];
+  }
+  return given.flatMap((name) => {
+    const nodes = members.filter((id) => id === name || regions[id] === name);
+    if (nodes.length === 0) {
+      const known = [...new Set([...members, ...Object.values(regions)])].join(', ');
+      problems.refuse(option, `names ${name}; there are ${known}`);
+    }
+    return nodes;
+  });
 }
 
 export function election(options: Options, { members }: Facts): Election {
@@ -117,7 +167,7 @@ export function election(options: Options, { members }: Facts): Election {
  * votes.
  */
 export function advice(facts: Facts): readonly Advice<Options>[] {
-  const [least] = resolveTimeoutMs('auto', facts, []);
+  const [least] = resolveTimeoutMs('electionTimeoutMs', 'auto', facts, new Problems());
   return [2, 1.5, 1.25].map((width) => ({
     options: { electionTimeoutMs: width === 2 ? 'auto' : [least, Math.ceil(width * least)] },
     because:
@@ -130,15 +180,21 @@ export function advice(facts: Facts): readonly Advice<Options>[] {
 /**
  * RTT(client, entry) + RTT(entry, leader) + the time until a majority has stored the entry. The leader takes W for
  * that, one durable write, and a follower RTT(leader, follower) + W. A client that is redirected asks the leader
- * itself, which takes RTT(client, leader) instead of RTT(entry, leader).
+ * itself, which takes RTT(client, leader) instead of RTT(entry, leader). A read outside the log waits for no disk:
+ * with `index` for the answers of a majority, with a lease for nobody.
  */
-export function expected(_options: Options, facts: Facts, load: ExpectedLoad): Expected | null {
+export function expected(options: Options, facts: Facts, load: ExpectedLoad): Expected | null {
   const { leader, entry, client } = load;
   if (leader === null) return null;
+  const reads = load.operation === 'read' ? settingsOf(options).reads : 'log';
+  const diskMs = reads === 'log' ? facts.fsyncMs : 0;
   const votesMs = facts.members
-    .map((member) => facts.fsyncMs + (member === leader ? 0 : roundTripMs(facts, leader, member)))
+    .map((member) => diskMs + (member === leader ? 0 : roundTripMs(facts, leader, member)))
     .sort((a, b) => a - b);
-  const quorumMs = votesMs[majorityOf(facts.members.length) - 1] ?? 0;
-  const onwardMs = entry === leader ? 0 : roundTripMs(facts, load.atFollower === 'redirect' ? client : entry, leader);
-  return withGroupCommit(roundTripMs(facts, client, entry) + onwardMs + quorumMs, facts.fsyncMs, load.ratePerSecond);
+  const quorumMs = reads === 'lease' ? 0 : (votesMs[majorityOf(facts.members.length) - 1] ?? 0);
+  const asksLeaderItself = load.atFollower === 'redirect' && reads !== 'index';
+  const onwardMs = entry === leader ? 0 : roundTripMs(facts, asksLeaderItself ? client : entry, leader);
+  return withGroupCommit(roundTripMs(facts, client, entry) + onwardMs + quorumMs, diskMs, load.ratePerSecond);
 }
+
+export const readsDiffer = (options: Options): boolean => settingsOf(options).reads !== 'log';

@@ -21,15 +21,25 @@
 // - It stores no Consensus below its promise, and promises the Consensus's ballot in the same write.
 // - Only acks for the round itself decide it.
 
-import type { Json, Machine, NodeId } from '../../contract.ts';
-import { refTo } from './chain.ts';
-import type { Consensus } from './chain.ts';
+import type { Json, NodeId } from '../../contract.ts';
+import type { CatchUp } from './catch-up.ts';
+import { type Consensus, refTo } from './chain.ts';
 import { haveMajorities, unionOf } from './configurations.ts';
-import { Leading } from './leading.ts';
-import { ackOf, confirmationOf, isBelow, protoOf, publishedOf, refusalOf, voteOf } from './messages.ts';
-import type { DiskEntry } from './state.ts';
+import type { Entries } from './entries.ts';
+import {
+  ackOf,
+  confirmationOf,
+  isBelow,
+  later,
+  protoOf,
+  publishedOf,
+  refusalOf,
+  voteOf,
+  type Waiting,
+} from './messages.ts';
+import type { Rounds } from './rounds.ts';
+import type { State, StickEnv } from './state.ts';
 
-type Waiting = { readonly from: NodeId; readonly proto: Consensus; readonly hash: string };
 type Members = readonly { readonly members: readonly NodeId[] }[];
 type Open = {
   readonly proposal: Consensus;
@@ -42,45 +52,52 @@ type Open = {
   readonly acks: Set<NodeId>;
 };
 
-export class Ack extends Leading implements Machine<Json, DiskEntry> {
+export class Ack {
+  readonly env: StickEnv;
+  readonly state: State;
+  readonly rounds: Rounds;
+  readonly catchUp: CatchUp;
+  readonly entries: Entries;
   candidate: Waiting | null = null;
   publication: Waiting | null = null;
   open: Open | null = null;
 
+  constructor(parts: Pick<Ack, 'env' | 'state' | 'rounds' | 'catchUp' | 'entries'>) {
+    this.env = parts.env;
+    this.state = parts.state;
+    this.rounds = parts.rounds;
+    this.catchUp = parts.catchUp;
+    this.entries = parts.entries;
+  }
+
+  notePresence(from: NodeId, message: Json): void {
+    const proto = protoOf(message);
+    if (proto !== null) this.rounds.noteHeard(from, proto.round);
+  }
+
   message(from: NodeId, message: Json): void {
     const proto = protoOf(message);
-    if (proto !== null) this.noteHeard(from, proto.round);
-    this.handleShared(from, message);
-    if (proto !== null && proto.leader === this.env.address(from))
-      this.candidate = this.#later(this.candidate, from, proto);
+    if (proto !== null && proto.leader === this.env.address(from)) this.candidate = later(this.candidate, from, proto);
     const published = publishedOf(message);
     if (published !== null && published.leader === this.env.address(from))
-      this.publication = this.#later(this.publication, from, published);
+      this.publication = later(this.publication, from, published);
     const vote = voteOf(message);
     if (vote !== null && vote.hash === this.open?.hash && !this.open.published) this.open.votes.add(from);
     const ack = ackOf(message);
     if (ack !== null && ack.hash === this.open?.hash) this.open.acks.add(from);
     const refusal = refusalOf(message);
-    if (refusal !== null && isBelow(this.head, refusal.accepted)) this.fetch(from, refusal.accepted);
+    if (refusal !== null && isBelow(this.state.head, refusal.accepted)) this.catchUp.fetch(from, refusal.accepted);
     const confirmation = confirmationOf(message);
-    if (confirmation !== null) this.learnDecided(from, confirmation);
+    if (confirmation !== null) this.catchUp.learnDecided(from, confirmation);
   }
 
   /** Acts after the last input of a turn, so that a message that arrives just as a phase begins still counts. */
   turn(): void {
     this.#store();
     this.#vote();
-    if (this.phaseOne === this.round) this.#propose();
+    if (this.rounds.phaseOne === this.rounds.round) this.#propose();
     this.#publish();
     this.#confirm();
-  }
-
-  override onRoundEntered(): void {
-    // In this variant nothing happens in Phase Zero.
-  }
-
-  #later(waiting: Waiting | null, from: NodeId, proto: Consensus): Waiting {
-    return waiting !== null && isBelow(proto, waiting.proto) ? waiting : { from, proto, hash: refTo(proto).hash };
   }
 
   /**
@@ -88,43 +105,32 @@ export class Ack extends Leading implements Machine<Json, DiskEntry> {
    * a restart.
    */
   #propose(): void {
-    const {
-      chain,
-      env,
-      round,
-      times: { roundMs, countMs },
-    } = this;
-    this.phaseOne = 0;
+    const { env } = this;
+    const { round } = this.rounds;
+    const { roundMs, countMs } = this.state.times;
+    this.rounds.endPhaseOne();
     if (
-      !this.hasVote ||
-      round <= this.promised.round ||
-      round <= this.lastProposed ||
-      this.leaderOf(round) !== env.self
+      !this.state.hasVote ||
+      round <= this.state.promised.round ||
+      round <= this.state.lastProposed ||
+      this.rounds.leaderOf(round) !== env.self
     )
       return;
     if (env.wallClock() > round * roundMs + countMs) return;
-    const proposal = this.proposal();
+    const proposal = this.entries.proposal();
     if (proposal === null) return;
     const { hash } = refTo(proposal);
     const { configuration } = proposal;
-    const joint: Members = configuration === undefined ? this.inForce : [...this.inForce, configuration];
-    this.open = {
-      proposal,
-      hash,
-      published: false,
-      before: this.jointAt(chain.length),
-      joint,
-      votes: new Set(),
-      acks: new Set(),
-    };
-    this.promise(proposal);
-    this.lastProposed = round;
-    this.persist({ proposed: round });
+    const joint: Members = configuration === undefined ? this.state.inForce : [...this.state.inForce, configuration];
+    const before = this.state.activeConfigurations;
+    this.open = { proposal, hash, published: false, before, joint, votes: new Set(), acks: new Set() };
+    this.state.promise(proposal);
+    this.state.lastProposed = round;
+    this.state.persist({ proposed: round });
     // The leader votes by a message to itself, which arrives when its promise is durable.
-    this.send(this.#receivers(this.open), { protoconsensus: proposal });
-    this.send(env.self, { vote: { round, voter: env.address(env.self), hash } });
-    if (env.options.phaseTwo === 'event') this.phaseTwo = round;
-    else env.setAlarm(`count:${round}`, round * roundMs + countMs);
+    this.state.send(this.#receivers(this.open), { protoconsensus: proposal });
+    this.state.send(env.self, { vote: { round, voter: env.address(env.self), hash } });
+    this.rounds.awaitPhaseTwo();
   }
 
   #receivers({ before, joint }: Open): readonly NodeId[] {
@@ -133,34 +139,35 @@ export class Ack extends Leading implements Machine<Json, DiskEntry> {
 
   /** Votes if the proposal continues this chain. If the leader's chain is ahead, this node fetches it first. */
   #vote(): void {
-    const { candidate, env, head } = this;
-    if (candidate === null || !this.hasVote || !this.hasHeardMajority(candidate.proto.round)) return;
+    const { candidate, env } = this;
+    const { head } = this.state;
+    if (candidate === null || !this.state.hasVote || !this.rounds.hasHeardMajority(candidate.proto.round)) return;
     const { from, proto, hash } = candidate;
     const parent = proto.last_consensus;
-    if (isBelow(this.promised, proto) && parent.round > head.round) {
-      this.fetch(from, parent);
+    if (isBelow(this.state.promised, proto) && parent.round > head.round) {
+      this.catchUp.fetch(from, parent);
       return;
     }
     this.candidate = null;
-    if (!isBelow(this.promised, proto)) return;
+    if (!isBelow(this.state.promised, proto)) return;
     if (parent.hash !== head.hash) {
-      this.send(from, { refusal: { round: proto.round, accepted: head } });
+      this.state.send(from, { refusal: { round: proto.round, accepted: head } });
       return;
     }
-    this.promise(proto);
-    this.persist({});
-    this.send(from, { vote: { round: proto.round, voter: env.address(env.self), hash } });
+    this.state.promise(proto);
+    this.state.persist({});
+    this.state.send(from, { vote: { round: proto.round, voter: env.address(env.self), hash } });
   }
 
   /** Phase Two. The Consensus may leave before it is durable here, because the leader's ballot is already durable. */
   #publish(): void {
     const { env, open } = this;
-    if (open === null || open.published || (open.proposal.round === this.round && this.phaseTwo !== this.round)) return;
+    if (open === null || open.published || !this.rounds.mayCount(open.proposal.round)) return;
     if (!haveMajorities([...open.before, ...open.joint], (id) => open.votes.has(id))) return;
     open.published = true;
     open.votes.clear();
     env.sendBeforeDurable(this.#receivers(open), { consensus: open.proposal });
-    this.publication = this.#later(this.publication, env.self, open.proposal);
+    this.publication = later(this.publication, env.self, open.proposal);
     this.#store();
   }
 
@@ -168,29 +175,23 @@ export class Ack extends Leading implements Machine<Json, DiskEntry> {
     const { publication, env } = this;
     if (publication === null) return;
     const { from, proto, hash } = publication;
-    const isMine = this.head.hash === hash;
-    if (isBelow(proto, this.promised)) {
+    if (isBelow(proto, this.state.promised)) {
       this.publication = null;
       return;
     }
-    const keep = this.chain.lengths.get(proto.last_consensus.hash);
-    if (keep === undefined) {
-      this.fetch(from, proto.last_consensus);
-      return;
-    }
-    this.publication = null;
-    if (keep < this.confirmed) return;
-    if (!isMine) this.accept(keep, [proto]);
-    if (proto.confirmed !== undefined) this.learnDecided(from, proto.confirmed);
-    if (this.hasVote) this.send(from, { ack: { round: proto.round, voter: env.address(env.self), hash } });
+    const outcome = this.catchUp.adopt(publication);
+    if (outcome !== 'missing') this.publication = null;
+    if (outcome === 'stored' && this.state.hasVote)
+      this.state.send(from, { ack: { round: proto.round, voter: env.address(env.self), hash } });
   }
 
   #confirm(): void {
-    const { chain, env, open } = this;
+    const { env, open } = this;
+    const { chain } = this.state;
     if (open === null || !haveMajorities(open.joint, (id) => open.acks.has(id))) return;
     this.open = null;
     const length = chain.lengths.get(open.hash);
-    if (length !== undefined) this.confirmTo(length);
+    if (length !== undefined) this.state.confirmTo(length);
     env.sendBeforeDurable(this.#receivers(open), { confirmation: { round: open.proposal.round, hash: open.hash } });
   }
 }

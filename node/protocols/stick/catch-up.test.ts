@@ -3,15 +3,12 @@
 import { describe, expect, test } from 'vitest';
 import type { Command, Env, Json } from '../../contract.ts';
 import { sha256 } from '../../kit/hash.ts';
-import { CatchUp } from './catch-up.ts';
 import { refTo } from './chain.ts';
 import type { Consensus, Ref } from './chain.ts';
 import { DEFAULTS } from './options.ts';
 import type { Options } from './options.ts';
-import { State } from './state.ts';
+import { Server } from './server.ts';
 import type { DiskEntry } from './state.ts';
-
-class Server extends CatchUp {}
 
 const GENESIS: Ref = { round: 0, hash: sha256('') };
 const BYTES = 100;
@@ -47,6 +44,7 @@ function server(chain: readonly Consensus[] = [], confirmed = 0, maxMessageBytes
     self: 'n1',
     members: ['n1', 'n2', 'n3'],
     options: DEFAULTS,
+    now: () => 0,
     maxMessageBytes,
     send,
     sendBeforeDurable: send,
@@ -61,7 +59,7 @@ function server(chain: readonly Consensus[] = [], confirmed = 0, maxMessageBytes
   };
   const machine = new Server(env as Env<Json, DiskEntry, Options>);
   const mark = chain[confirmed - 1];
-  machine.restore([
+  machine.state.restore([
     {
       keep: 0,
       consensuses: chain,
@@ -69,14 +67,14 @@ function server(chain: readonly Consensus[] = [], confirmed = 0, maxMessageBytes
       confirmed: mark === undefined ? GENESIS : refTo(mark),
     },
   ]);
-  machine.round = 9;
+  machine.rounds.round = 9;
   committed.length = 0;
   return {
     machine,
     written,
     committed,
     taken: () => sent.splice(0),
-    rounds: () => machine.chain.consensuses.map(({ round }) => round),
+    rounds: () => machine.state.chain.consensuses.map(({ round }) => round),
   };
 }
 
@@ -92,24 +90,24 @@ const catchup = (to: Ref | null, consensuses: readonly Consensus[], confirmed: R
 describe('a node that is behind', () => {
   test('asks once in a round, and never itself', () => {
     const { machine, taken } = server([one, two], 1);
-    for (const from of ['n2', 'n2', 'n1']) machine.fetch(from, refTo(three));
-    machine.fetch('n2', null);
+    for (const from of ['n2', 'n2', 'n1']) machine.catchUp.fetch(from, refTo(three));
+    machine.catchUp.fetch('n2', null);
     expect(taken()).toEqual([
       ['n2', fetchOf([refTo(two), refTo(one)], refTo(three))],
       ['n2', fetchOf([refTo(two), refTo(one)], null)],
     ]);
-    machine.forgetFetches();
-    machine.fetch('n2', refTo(three));
+    machine.catchUp.onClockRound();
+    machine.catchUp.fetch('n2', refTo(three));
     expect(taken()).toHaveLength(1);
     const settled = server([one], 1);
-    settled.machine.fetch('n2', null);
+    settled.machine.catchUp.fetch('n2', null);
     expect(settled.taken()).toEqual([['n2', fetchOf([refTo(one)], null)]]);
   });
 
   test('asks again only if an answer was incomplete', () => {
-    const asks = (answer: Parameters<CatchUp['receiveCatchup']>[1]) => {
+    const asks = (answer: Parameters<Server['catchUp']['receiveCatchup']>[1]) => {
       const { machine, taken } = server();
-      machine.receiveCatchup('n2', answer);
+      machine.catchUp.receiveCatchup('n2', answer);
       return taken().length;
     };
     expect(asks(catchup(refTo(three), [one, two]))).toBe(1);
@@ -122,12 +120,12 @@ describe('a node that is behind', () => {
 
   test('asks only for later decisions than it knows', () => {
     const { machine, taken, committed } = server([one, two], 1);
-    machine.learnDecided('n2', { round: 1, hash: 'another' });
-    machine.learnDecided('n2', { round: 0, hash: 'another' });
+    machine.catchUp.learnDecided('n2', { round: 1, hash: 'another' });
+    machine.catchUp.learnDecided('n2', { round: 0, hash: 'another' });
     expect([taken(), committed]).toEqual([[], []]);
-    machine.learnDecided('n2', refTo(two));
+    machine.catchUp.learnDecided('n2', refTo(two));
     expect([taken(), committed]).toEqual([[], [2]]);
-    machine.learnDecided('n2', refTo(three));
+    machine.catchUp.learnDecided('n2', refTo(three));
     expect(taken()).toEqual([['n2', fetchOf([refTo(two)], refTo(three))]]);
   });
 });
@@ -135,7 +133,7 @@ describe('a node that is behind', () => {
 describe('a node that is asked', () => {
   const answers = (from: readonly Ref[], to: Ref | null, chain = rising(4), confirmed = 3) => {
     const { machine, taken } = server(chain, confirmed);
-    machine.answerFetch('n2', { from, to });
+    machine.catchUp.answerFetch('n2', { from, to });
     return taken().map(([, message]) =>
       (message as { catchup: { consensuses: readonly Consensus[] } }).catchup.consensuses.map(({ round }) => round),
     );
@@ -150,10 +148,16 @@ describe('a node that is asked', () => {
     expect(answers([{ round: 7, hash: 'unknown' }], null)).toEqual([]);
   });
 
+  test('repeats an answer once at once, and then not before some time has passed', () => {
+    const { machine, taken } = server(rising(4), 3);
+    for (let times = 0; times < 5; times++) machine.catchUp.answerFetch('n2', { from: [refTo(one)], to: null });
+    expect(taken()).toHaveLength(2);
+  });
+
   test('fills messages to the last byte, eight of them at most', () => {
     const parts = (count: number, maxMessageBytes: number) => {
       const { machine, taken } = server(rising(count), count, maxMessageBytes);
-      machine.answerFetch('n2', { from: [GENESIS], to: null });
+      machine.catchUp.answerFetch('n2', { from: [GENESIS], to: null });
       return taken()
         .map(([, message]) => (message as { catchup: { consensuses: Json[]; left: number } }).catchup)
         .map(({ consensuses, left }) => [consensuses.length, left]);
@@ -183,50 +187,50 @@ describe('an answer', () => {
 
   test('counts only if it is a chain that continues a known consensus', () => {
     const { machine, rounds, written } = server([one]);
-    machine.receiveCatchup('n2', catchup(null, [two, consensus(4, one)]));
-    machine.receiveCatchup('n2', catchup(null, [three]));
+    machine.catchUp.receiveCatchup('n2', catchup(null, [two, consensus(4, one)]));
+    machine.catchUp.receiveCatchup('n2', catchup(null, [three]));
     expect([rounds(), written]).toEqual([[1], []]);
-    machine.receiveCatchup('n2', catchup(null, [one, two, three]));
+    machine.catchUp.receiveCatchup('n2', catchup(null, [one, two, three]));
     expect([rounds(), written]).toMatchObject([[1, 2, 3], [{ keep: 1, consensuses: [two, three] }]]);
   });
 
   test('without consensuses confirms what it names, if that is known', () => {
     const { machine, committed, written } = server([one, two]);
-    machine.receiveCatchup('n2', catchup(null, [], refTo(three)));
+    machine.catchUp.receiveCatchup('n2', catchup(null, [], refTo(three)));
     expect(committed).toEqual([]);
-    machine.receiveCatchup('n2', catchup(null, [], refTo(one)));
-    machine.receiveCatchup('n2', catchup(null, [], refTo(one)));
+    machine.catchUp.receiveCatchup('n2', catchup(null, [], refTo(one)));
+    machine.catchUp.receiveCatchup('n2', catchup(null, [], refTo(one)));
     expect([committed, written]).toEqual([[1], []]);
-    machine.persist({});
+    machine.state.persist({});
     expect(written).toEqual([{ promised: { round: 0, leader: '' }, confirmed: refTo(one) }]);
   });
 
   test('with an undecided branch replaces nothing until a higher ballot arrives', () => {
     const { machine, rounds, written, taken } = server([one, high]);
-    machine.receiveCatchup('n2', catchup(refTo(last), [low]));
+    machine.catchUp.receiveCatchup('n2', catchup(refTo(last), [low]));
     expect([rounds(), taken()]).toEqual([[1, 5], [['n2', fetchOf([refTo(low), GENESIS], refTo(last))]]]);
-    machine.receiveCatchup('n2', catchup(refTo(last), [lower]));
-    machine.receiveCatchup('n2', catchup(refTo(last), [last]));
+    machine.catchUp.receiveCatchup('n2', catchup(refTo(last), [lower]));
+    machine.catchUp.receiveCatchup('n2', catchup(refTo(last), [last]));
     expect([rounds(), written]).toMatchObject([[1, 2, 3, 6], [{ keep: 1, consensuses: [low, lower, last] }]]);
   });
 
   test('replaces undecided consensuses as far as it is decided', () => {
     const whole = server([one, high]);
-    whole.machine.receiveCatchup('n2', catchup(null, [low, lower], refTo(low)));
+    whole.machine.catchUp.receiveCatchup('n2', catchup(null, [low, lower], refTo(low)));
     expect([whole.rounds(), whole.committed]).toEqual([
       [1, 2],
       [1, 2],
     ]);
     const parts = server([one, high]);
-    parts.machine.receiveCatchup('n2', catchup(null, [low], refTo(lower), 1));
+    parts.machine.catchUp.receiveCatchup('n2', catchup(null, [low], refTo(lower), 1));
     expect(parts.rounds()).toEqual([1, 5]);
-    parts.machine.receiveCatchup('n2', catchup(null, [lower], refTo(lower)));
+    parts.machine.catchUp.receiveCatchup('n2', catchup(null, [lower], refTo(lower)));
     expect([parts.rounds(), parts.committed]).toEqual([
       [1, 2, 3],
       [1, 2, 3],
     ]);
     const known = server([one, high]);
-    known.machine.receiveCatchup('n2', catchup(null, [one, low, lower], refTo(low)));
+    known.machine.catchUp.receiveCatchup('n2', catchup(null, [one, low, lower], refTo(low)));
     expect([known.rounds(), known.committed]).toEqual([
       [1, 2],
       [1, 2],
@@ -235,9 +239,9 @@ describe('an answer', () => {
 
   test('never replaces decided consensuses, even if its sender has forked', () => {
     const { machine, rounds, written } = server([one, two], 2);
-    machine.receiveCatchup('n2', catchup(null, [consensus(7, one)]));
+    machine.catchUp.receiveCatchup('n2', catchup(null, [consensus(7, one)]));
     expect([rounds(), written]).toEqual([[1, 2], []]);
-    machine.receiveCatchup('n2', catchup(null, [two, three]));
+    machine.catchUp.receiveCatchup('n2', catchup(null, [two, three]));
     expect(rounds()).toEqual([1, 2, 3]);
   });
 
@@ -245,15 +249,14 @@ describe('an answer', () => {
     const far = consensus(5000, null);
     const kept = (count: number) => {
       const { machine } = server([far]);
-      machine.receiveCatchup('n2', catchup(null, rising(count)));
-      return machine.branch?.consensuses.length ?? 0;
+      machine.catchUp.receiveCatchup('n2', catchup(null, rising(count)));
+      return machine.catchUp.branch?.consensuses.length ?? 0;
     };
     expect([kept(1000), kept(1001)]).toEqual([1000, 0]);
   });
 });
 
 describe('the state', () => {
-  class Kept extends State {}
   const restored = (...entries: readonly DiskEntry[]) => {
     const committed: string[] = [];
     const placed: string[] = [];
@@ -269,9 +272,10 @@ describe('the state', () => {
         placed.push(`${epoch}.${slot} ${id ?? 'nothing'}`);
       },
     };
-    const state = new Kept(env as Env<Json, DiskEntry, Options>);
+    const machine = new Server(env as Env<Json, DiskEntry, Options>);
+    const { state } = machine;
     state.restore(entries);
-    return { state, committed, placed };
+    return { machine, state, committed, placed };
   };
   const ballot = (round: number, leader = 'n1') => ({ round, leader });
 
@@ -303,11 +307,11 @@ describe('the state', () => {
 
   test('applies a configuration from its consensus on, together with earlier ones that are still needed', () => {
     const after = consensus(3, changed, { confirmed: refTo(changed) });
-    const slots = (state: State) =>
+    const slots = (state: Server['state']) =>
       [state.jointAt(0), state.jointAt(1), state.jointAt(2), state.jointAt(3), state.inForce].map((each) =>
         each.map(({ slot }) => slot),
       );
-    const { state, committed } = restored({
+    const { machine, state, committed } = restored({
       keep: 0,
       consensuses: [one, changed, after],
       promised: ballot(3),
@@ -317,28 +321,42 @@ describe('the state', () => {
       [[0], [0], [0, 2], [2], [2]],
       ['1 c1:1', '2 nothing'],
     ]);
-    expect([state.confirmedAt(0), state.confirmedAt(1), state.confirmedAt(3), state.others]).toEqual([0, 0, 2, ['n2']]);
-    expect(state.status()).toMatchObject({
+    expect([state.markAt(0), state.markAt(1), state.markAt(3), state.others]).toEqual([0, 0, 2, ['n2']]);
+    expect(machine.status()).toMatchObject({
       role: 'follower',
       lastSlot: 3,
       commitSlot: 2,
       configurations: [{ slot: 2, members: ['n1', 'n2'] }],
     });
-    state.leader = 'n1';
-    expect(state.status().role).toBe('leader');
+    machine.rounds.leader = 'n1';
+    expect(machine.status().role).toBe('leader');
   });
 
-  test('reports the slots of all entries, a configuration before the entries of its consensus', () => {
+  test('reports the slots of all stored entries, a configuration before the entries of its consensus', () => {
     const { state, placed } = restored({ keep: 0, consensuses: [one], promised: ballot(1), confirmed: GENESIS });
     state.accept(1, [
       { ...changed, log_entries: two.log_entries },
       consensus(3, { ...changed, log_entries: two.log_entries }),
     ]);
-    expect(placed.toSorted()).toEqual(['2.2 nothing', '2.3 c1:2', '3.4 c1:3']);
+    expect(placed.toSorted()).toEqual(['1.1 c1:1', '2.2 nothing', '2.3 c1:2', '3.4 c1:3']);
   });
 
   test('never replaces decided consensuses', () => {
     const { state } = restored({ keep: 0, consensuses: [one, two], promised: ballot(2), confirmed: refTo(two) });
     expect(() => state.accept(1, [three])).toThrow('n1 would replace the decided consensus 2');
   });
+});
+
+test('a replaced branch takes its configurations and returns with it, and no earlier ones', () => {
+  const adding = (node: string): Partial<Consensus> => ({
+    configuration: {
+      members: ['n1', node],
+      change: { id: `c2:${node}`, op: { type: 'reconfigure', add: [node], remove: [] } },
+    },
+  });
+  const kept = consensus(1, null, { ...adding('n4'), returned: { node: 'n2', recovery: 7 } });
+  const lost = consensus(2, kept, { ...adding('n5'), returned: { node: 'n2', recovery: 8 } });
+  const { state } = server([kept, lost]).machine;
+  state.accept(1, [consensus(3, kept)]);
+  expect([state.members, state.chain.recoveryOf('n2')]).toEqual([['n1', 'n4'], 7]);
 });

@@ -2,27 +2,25 @@
 // own only if its last ballot is higher. Fetched copies are no votes: only votes and acks decide.
 
 import type { NodeId } from '../../contract.ts';
-import { refTo } from './chain.ts';
-import type { Consensus, Ref } from './chain.ts';
-import { isBelow, NO_BALLOT } from './messages.ts';
-import { State } from './state.ts';
+import { ENVELOPE_BYTES } from '../../kit/pages.ts';
+import { Repeats } from '../../kit/repeats.ts';
+import { type Offer, type StateFetch, type StatePart, StateTransfer } from '../../kit/state-transfer.ts';
+import { type Consensus, type Ref, refTo } from './chain.ts';
+import { type Catchup, isBelow, NO_BALLOT, type Waiting } from './messages.ts';
+import type { Rounds } from './rounds.ts';
+import type { Snapshot, State, StickEnv } from './state.ts';
 
-/** Space for the other fields of a message. */
-const ENVELOPE_BYTES = 512;
+/** Shorter rounds are too short for the parts of a snapshot: what is asked for twice delays what is on its way. */
+const TRANSFER_TICK_MS = 50;
 /** The longest undecided branch to keep while its parts arrive. A longer one is fetched again. */
 const MAX_BRANCH = 1000;
 /** The most messages in answer to one fetch. */
 const MAX_PARTS = 8;
 
-/** `left` is the number of further messages with the same answer. */
-type Catchup = {
-  readonly to: Ref | null;
-  readonly consensuses: readonly Consensus[];
-  readonly confirmed: Ref;
-  readonly left: number;
-};
-
-export abstract class CatchUp extends State {
+export class CatchUp {
+  readonly env: StickEnv;
+  readonly state: State;
+  readonly rounds: Rounds;
   /**
    * An undecided branch that follows the first `base` consensuses of the chain. What has arrived so far has no higher
    * ballot than the part that it would replace.
@@ -30,33 +28,79 @@ export abstract class CatchUp extends State {
   branch: { readonly base: number; readonly consensuses: readonly Consensus[]; readonly head: Ref } | null = null;
   /** The fetches sent in this round, so that none is repeated. */
   asked = new Set<string>();
+  readonly repeats = new Repeats();
+  /** Brings snapshots to nodes that need forgotten consensuses. Its slots are the rounds of decided consensuses. */
+  readonly transfer: StateTransfer;
+  /** The last node that knew more than this one during a transfer. */
+  ahead: NodeId | null = null;
+
+  constructor(parts: Pick<CatchUp, 'env' | 'state' | 'rounds'>) {
+    this.env = parts.env;
+    this.state = parts.state;
+    this.rounds = parts.rounds;
+    this.transfer = new StateTransfer(this.env);
+  }
 
   /** Asks a node for the chain up to a consensus, or, with null, up to whatever is decided there. */
   fetch(from: NodeId, to: Ref | null): void {
-    const known = this.branch?.head ?? this.chain.head;
+    if (from === this.env.self) return;
+    if (this.transfer.arriving !== null) {
+      this.ahead = from;
+      return;
+    }
+    const known = this.branch?.head ?? this.state.chain.head;
     const name = `${from} ${known.hash} ${to?.hash}`;
-    if (from === this.env.self || this.asked.has(name)) return;
+    if (this.asked.has(name)) return;
     this.asked.add(name);
-    this.env.sendBeforeDurable(from, {
-      fetch: {
-        round: this.round,
-        from: known.hash === this.confirmedRef.hash ? [known] : [known, this.confirmedRef],
-        to,
-      },
-    });
+    const { confirmedRef } = this.state;
+    const ends = known.hash === confirmedRef.hash ? [known] : [known, confirmedRef];
+    this.env.sendBeforeDurable(from, { fetch: { round: this.rounds.round, from: ends, to } });
   }
 
-  forgetFetches(): void {
+  /** Stores a proposal behind its parent, unless that is missing and has to be fetched, or a decided one is there. */
+  adopt({ from, proto, hash }: Waiting): 'stored' | 'missing' | 'outdated' {
+    const keep = this.state.chain.lengths.get(proto.last_consensus.hash);
+    if (keep === undefined) {
+      this.fetch(from, proto.last_consensus);
+      return 'missing';
+    }
+    if (keep < this.state.confirmed) return 'outdated';
+    if (this.state.head.hash !== hash) this.state.accept(keep, [proto]);
+    if (proto.confirmed !== undefined) this.learnDecided(from, proto.confirmed);
+    return 'stored';
+  }
+
+  onClockRound(): void {
+    const { clockRound } = this.rounds;
+    const { members, times } = this.state;
     this.asked.clear();
     this.branch = null;
+    if (clockRound % Math.ceil(TRANSFER_TICK_MS / times.roundMs) === 0) this.tickTransfer();
+    if (!this.state.isActiveMember) this.fetch(members[clockRound % members.length] as NodeId, null);
   }
 
-  /** Answers with what follows the first consensus of `from` that this chain contains, in up to eight messages. */
+  /** Asks again for lost parts of a snapshot. */
+  tickTransfer(): void {
+    const again = this.transfer.tick(this.ahead);
+    if (again !== null) this.#askParts(again.to, again.fetch);
+  }
+
+  /**
+   * Answers with what follows the first consensus of `from` that this chain contains, in up to eight messages, or with
+   * a snapshot if that is forgotten.
+   */
   answerFetch(by: NodeId, { from, to }: { readonly from: readonly Ref[]; readonly to: Ref | null }): void {
-    const { chain, env } = this;
-    const length = to === null ? this.confirmed : Math.max(this.confirmed, chain.lengths.get(to.hash) ?? 0);
+    const { env } = this;
+    const { chain } = this.state;
+    const length = to === null ? this.state.confirmed : Math.max(this.state.confirmed, chain.lengths.get(to.hash) ?? 0);
     const known = from.find(({ hash }) => chain.lengths.has(hash));
-    if (known === undefined) return;
+    if (known === undefined) {
+      // The last one is decided. If it is older than what this chain has, it is forgotten here.
+      const { round = Infinity } = from.at(-1) ?? {};
+      if (round < chain.refAt(chain.forgotten).round)
+        this.#sendParts(by, [this.transfer.offer(round + 1, () => this.#offer())]);
+      return;
+    }
     const parts: Consensus[][] = [];
     let bytes = Infinity;
     for (const consensus of chain.after(known, length)) {
@@ -69,27 +113,79 @@ export abstract class CatchUp extends State {
       }
       parts.at(-1)?.push(consensus);
     }
-    if (parts.length === 0) parts.push([]);
-    for (const [index, consensuses] of parts.entries()) {
-      this.send(by, {
-        catchup: { round: this.round, to, consensuses, confirmed: this.confirmedRef, left: parts.length - 1 - index },
-      });
+    const last = parts.at(-1)?.at(-1);
+    if (last === undefined) parts.push([]);
+    else if (!this.repeats.admit(by, known.round + 1, last.round, env.now())) return;
+    const [round, confirmed] = [this.rounds.round, this.state.confirmedRef];
+    for (const [index, consensuses] of parts.entries())
+      this.state.send(by, { catchup: { round, to, consensuses, confirmed, left: parts.length - 1 - index } });
+  }
+
+  /**
+   * Replaces the log on disk by a snapshot and what follows it. Consensuses before the previous snapshot are forgotten,
+   * so that a node that is a little behind still finds what it lacks. So does one that gets an older snapshot now.
+   */
+  compact(): void {
+    this.env.compact?.(this.state.summary());
+    const { round } = this.state.confirmedRef;
+    if (round > this.state.snapshotRound)
+      this.state.forgetDecided(Math.min(this.state.snapshotRound, this.transfer.offeredSlot ?? Infinity));
+    this.state.snapshotRound = round;
+  }
+
+  #offer(): Offer {
+    return { slot: this.state.confirmedRef.round, state: this.state.snapshot() };
+  }
+
+  #sendParts(to: NodeId, parts: readonly StatePart[]): void {
+    for (const part of parts) this.state.send(to, { snapshot: { round: this.rounds.round, ...part } });
+  }
+
+  answerParts(from: NodeId, fetch: StateFetch): void {
+    if (this.state.confirmed > 0)
+      this.#sendParts(
+        from,
+        this.transfer.answer(fetch, () => this.#offer()),
+      );
+  }
+
+  #askParts(from: NodeId, fetch: StateFetch): void {
+    this.env.sendBeforeDurable(from, { parts: { round: this.rounds.round, ...fetch } });
+  }
+
+  /** Everything here that a newer snapshot does not contain is undecided, and has a lower ballot. */
+  receiveSnapshot(from: NodeId, part: StatePart): void {
+    const { fetch, state } = this.transfer.receive(from, part, this.state.confirmedRef.round);
+    if (fetch !== null) this.#askParts(from, fetch);
+    if (state === null) return;
+    const snapshot = state as unknown as Snapshot;
+    if (!this.state.chain.lengths.has(refTo(snapshot.last).hash)) {
+      this.branch = null;
+      this.state.install(snapshot);
+      this.env.checkpoint(this.state.summary());
     }
+    this.state.confirmTo(snapshot.length);
   }
 
   /** An answer without consensuses only says what is decided. */
   receiveCatchup(from: NodeId, { to, consensuses, confirmed, left }: Catchup): void {
-    const { chain } = this;
+    const { chain } = this.state;
     if (consensuses.length > 0 && !this.#follows(consensuses, confirmed)) return;
-    const length = chain.lengths.get(confirmed.hash);
-    if (length !== undefined) this.confirmTo(length);
+    const length = chain.lengths.get(confirmed.hash) ?? 0;
+    if (length > this.state.confirmed) {
+      // A node that gets on like this needs no snapshot.
+      this.transfer.arriving = null;
+      this.state.confirmTo(length);
+    }
     if (left > 0 || consensuses.length === 0) return;
-    if (to === null ? confirmed.round > this.confirmedRef.round : !chain.lengths.has(to.hash)) this.fetch(from, to);
+    if (to === null ? confirmed.round > this.state.confirmedRef.round : !chain.lengths.has(to.hash))
+      this.fetch(from, to);
   }
 
   /** Returns false if these consensuses are no chain, or do not continue one that is known here. */
   #follows(consensuses: readonly Consensus[], confirmed: Ref): boolean {
-    const { branch, chain } = this;
+    const { branch } = this;
+    const { chain } = this.state;
     const refs = consensuses.map(refTo);
     const parents = consensuses.map(({ last_consensus: last }) => last.hash);
     if (parents.some((parent, index) => index > 0 && parent !== refs[index - 1]?.hash)) return false;
@@ -104,7 +200,7 @@ export abstract class CatchUp extends State {
 
   /** `decided` is the number of these consensuses that are decided. */
   #take(base: number, consensuses: readonly Consensus[], decided: number): void {
-    const { chain } = this;
+    const { chain } = this.state;
     let known = 0;
     while (
       known < consensuses.length &&
@@ -115,19 +211,19 @@ export abstract class CatchUp extends State {
     const keep = base + known;
     this.branch = null;
     // A sender whose decided chain differs from this node's has forked, so nothing of it can be used.
-    if (fresh.length === 0 || keep < this.confirmed) return;
-    const all = isBelow(this.head, fresh.at(-1) ?? NO_BALLOT);
+    if (fresh.length === 0 || keep < this.state.confirmed) return;
+    const all = isBelow(this.state.head, fresh.at(-1) ?? NO_BALLOT);
     const taken = all ? fresh : fresh.slice(0, Math.max(0, decided - known));
-    if (taken.length > 0) this.accept(keep, taken);
+    if (taken.length > 0) this.state.accept(keep, taken);
     else if (fresh.length <= MAX_BRANCH)
       this.branch = { base: keep, consensuses: fresh, head: refTo(fresh.at(-1) as Consensus) };
   }
 
   /** Called when another node reports that a consensus is decided. */
   learnDecided(from: NodeId, ref: Ref): void {
-    if (ref.round <= this.confirmedRef.round) return;
-    const length = this.chain.lengths.get(ref.hash);
+    if (ref.round <= this.state.confirmedRef.round) return;
+    const length = this.state.chain.lengths.get(ref.hash);
     if (length === undefined) this.fetch(from, ref);
-    else this.confirmTo(length);
+    else this.state.confirmTo(length);
   }
 }

@@ -196,33 +196,34 @@ describe('configurations', () => {
     const chain = new Chain();
     for (const each of [first, second, third]) {
       chain.append(each);
-      configurations.append(each, chain.length, chain.slots);
+      configurations.append(each, chain.slots);
     }
     return configurations;
   }
-  const lengths = (confirmed: number, length: number) =>
+  /** first, second and third are of the rounds 2, 3 and 5. */
+  const rounds = (confirmed: number, round: number) =>
     along()
-      .inForce(confirmed, length)
-      .map((each) => each.length);
+      .inForce(confirmed, round)
+      .map((each) => each.round);
 
   test('apply from their consensus on, together with earlier ones until it is confirmed', () => {
-    expect(along().newest).toEqual({ length: 2, slot: 2, members: configuration.members, change });
-    expect([lengths(0, 1), lengths(0, 2), lengths(1, 3), lengths(2, 2), lengths(2, 1), lengths(3, 3)]).toEqual([
+    expect(along().newest).toEqual({ round: 3, slot: 2, members: configuration.members, change });
+    expect([rounds(0, 2), rounds(0, 3), rounds(2, 5), rounds(3, 3), rounds(3, 2), rounds(5, 5)]).toEqual([
       [0],
-      [0, 2],
-      [0, 2],
-      [2],
-      [2],
-      [2],
+      [0, 3],
+      [0, 3],
+      [3],
+      [3],
+      [3],
     ]);
   });
 
   test('are removed with the end of the chain', () => {
     const configurations = along();
+    configurations.truncate(3);
+    expect(configurations.newest.round).toBe(3);
     configurations.truncate(2);
-    expect(configurations.newest.length).toBe(2);
-    configurations.truncate(1);
-    expect(configurations.newest.length).toBe(0);
+    expect(configurations.newest.round).toBe(0);
   });
 
   test('each need a majority', () => {

@@ -12,7 +12,7 @@ export type Ref = { readonly round: number; readonly hash: string };
  * confirmed. It takes one slot.
  */
 export type Configuration = { readonly members: readonly NodeId[]; readonly change: Command<Reconfigure> };
-/** Says that a node has lost its disk. It drew the number when it returned (recovery.ts). */
+/** Says that a node has lost its disk. It drew the number when it returned (state.ts). */
 export type Return = { readonly node: NodeId; readonly recovery: number };
 /**
  * A Consensus or a ProtoConsensus, with the field names of the original document. `confirmed` is the last consensus
@@ -74,8 +74,18 @@ function configurationOf(value: Json | undefined): Configuration | null {
   return { members, change: { id: change.id, op: change.op } };
 }
 
+/** Simulated nodes receive the same object. Read as the same consensus, it is hashed only once for all of them. */
+const proposals = new WeakMap<object, Consensus | null>();
+
 /** Reads a consensus of a repaired variant: it may have no entries, and says what its leader knew to be confirmed. */
 export function proposalOf(value: Json | undefined): Consensus | null {
+  const fields = fieldsOf(value);
+  if (fields === null) return null;
+  if (!proposals.has(fields)) proposals.set(fields, readProposal(fields));
+  return proposals.get(fields) ?? null;
+}
+
+function readProposal(value: Json): Consensus | null {
   const fields = fieldsOf(value);
   const parts = partsOf(value);
   const confirmed = refOf(fields?.['confirmed']);
@@ -93,21 +103,41 @@ function returnOf(value: Json): Return | null {
   return typeof node === 'string' && isNatural(recovery) ? { node, recovery } : null;
 }
 
+/** Of so many membership changes the ids are kept, because a late copy of one must not be carried out. */
+const MOST_CHANGES = 1000;
+
+type At<T> = T & { /** The length of the chain that ends with its consensus. */ readonly length: number };
+
+/** What is still needed of a chain that is decided up to its consensus `last`. */
+export type Decided = At<{
+  readonly last: Consensus;
+  readonly returns: readonly At<Return>[];
+  readonly changes: readonly At<{ readonly id: CommandId }>[];
+}>;
+
 export class Chain {
-  head: Ref = GENESIS;
+  /** The number of consensuses that are forgotten. */
+  forgotten = 0;
   consensuses: Consensus[] = [];
-  /** Round and hash of each consensus, in the same order. */
-  refs: Ref[] = [];
+  /** Round and hash of the last forgotten consensus, and of each that follows. */
+  refs: Ref[] = [GENESIS];
   /** Number of slots in the whole chain. */
   slots = 0;
+  /** The commands in the chain, without those of forgotten consensuses. */
   ids = new Set<CommandId>();
   /** The length of the chain that ends with a consensus, by its hash. */
   lengths = new Map<string, number>([[GENESIS.hash, 0]]);
   /** The returns of nodes that had lost their disks, oldest first. */
-  returns: (Return & { readonly length: number })[] = [];
+  returns: At<Return>[] = [];
+  /** The commands that changed the members, oldest first. */
+  changes: At<{ readonly id: CommandId }>[] = [];
 
   get length(): number {
-    return this.consensuses.length;
+    return this.forgotten + this.consensuses.length;
+  }
+
+  get head(): Ref {
+    return this.refs.at(-1) as Ref;
   }
 
   continuedBy(consensus: Consensus): boolean {
@@ -119,25 +149,65 @@ export class Chain {
       this.continuedBy(consensus),
       `the consensus of round ${consensus.round} does not continue the chain at round ${this.head.round}`,
     );
-    this.head = refTo(consensus);
-    this.refs.push(this.head);
+    this.refs.push(refTo(consensus));
     this.consensuses.push(consensus);
-    this.lengths.set(this.head.hash, this.consensuses.length);
+    this.lengths.set(this.head.hash, this.length);
     this.slots += slotsOf(consensus);
-    for (const command of consensus.log_entries) this.ids.add(command.id);
+    for (const { id, op } of consensus.log_entries) {
+      this.ids.add(id);
+      if (op.type === 'reconfigure') this.changes.push({ id, length: this.length });
+    }
     if (consensus.returned !== undefined) this.returns.push({ ...consensus.returned, length: this.length });
   }
 
   /** Removes what comes after the first `length` consensuses. */
   truncate(length: number): void {
-    while (this.consensuses.length > length) {
+    while (this.length > length) {
       const { log_entries: entries } = this.consensuses.at(-1) as Consensus;
       for (const command of entries) this.ids.delete(command.id);
       this.slots -= slotsOf(this.consensuses.pop() as Consensus);
       this.lengths.delete((this.refs.pop() as Ref).hash);
     }
-    this.head = this.refAt(length);
     while ((this.returns.at(-1)?.length ?? 0) > length) this.returns.pop();
+    while ((this.changes.at(-1)?.length ?? 0) > length) this.changes.pop();
+  }
+
+  /** Forgets the consensuses of earlier rounds, which must be decided. The next one stays. */
+  forgetBefore(round: number): void {
+    const first = this.consensuses.findIndex((each) => each.round >= round);
+    const gone = this.consensuses.splice(0, first);
+    this.forgotten += gone.length;
+    for (const { hash } of this.refs.splice(0, gone.length)) this.lengths.delete(hash);
+    const oldest = this.changes.splice(0, this.changes.length - MOST_CHANGES);
+    for (const { id } of [...gone.flatMap(({ log_entries: entries }) => entries), ...oldest]) this.ids.delete(id);
+    for (const { id } of this.changes) this.ids.add(id);
+    this.returns = this.returns.filter(
+      (each) => each.length > this.forgotten || each.recovery === this.recoveryOf(each.node),
+    );
+  }
+
+  /** What is needed of a decided chain of this length. */
+  decidedTo(length: number): Decided {
+    const before = (each: { readonly length: number }) => each.length < length;
+    return {
+      length,
+      last: this.at(length) as Consensus,
+      returns: this.returns.filter(before),
+      changes: this.changes.filter(before),
+    };
+  }
+
+  /** Replaces the whole chain by a decided one with so many slots. */
+  begin({ length, last, returns, changes }: Decided, slots: number): void {
+    this.forgotten = length - 1;
+    this.consensuses = [];
+    this.refs = [last.last_consensus];
+    this.slots = slots - slotsOf(last);
+    this.ids = new Set(changes.map(({ id }) => id));
+    this.lengths = new Map([[last.last_consensus.hash, length - 1]]);
+    this.returns = [...returns];
+    this.changes = [...changes];
+    this.append(last);
   }
 
   /** The number of the node's last return; null if it has never lost its disk. */
@@ -145,15 +215,25 @@ export class Chain {
     return this.returns.findLast((each) => each.node === node)?.recovery ?? null;
   }
 
+  /** The last consensus in a chain of this length, unless it is forgotten. */
+  at(length: number): Consensus | undefined {
+    return this.consensuses[length - this.forgotten - 1];
+  }
+
+  /** The consensuses after the first `from` ones, up to a length of the chain. */
+  between(from: number, length: number): readonly Consensus[] {
+    return this.consensuses.slice(from - this.forgotten, Math.max(from, length) - this.forgotten);
+  }
+
   /** Round and hash of the last consensus in a chain of this length. */
   refAt(length: number): Ref {
-    return this.refs[length - 1] ?? GENESIS;
+    return this.refs[length - this.forgotten] as Ref;
   }
 
   /** The consensuses after `last`, up to this length of the chain. Empty if `last` is not in it. */
   after(last: Ref, length: number): readonly Consensus[] {
     const known = this.lengths.get(last.hash);
-    return known === undefined ? [] : this.consensuses.slice(known, length);
+    return known === undefined ? [] : this.between(known, length);
   }
 }
 

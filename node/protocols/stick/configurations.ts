@@ -5,12 +5,11 @@
 
 import type { Command, NodeId, Reconfigure } from '../../contract.ts';
 import { majorityOf } from '../../kit/quorum.ts';
-import { slotsOf } from './chain.ts';
-import type { Consensus } from './chain.ts';
+import { type Consensus, slotsOf } from './chain.ts';
 
-/** `length` is that of the chain that ends with the consensus containing the configuration. */
+/** `round` is that of the consensus containing the configuration. Rounds rise along a chain. */
 export type ChainConfiguration = {
-  readonly length: number;
+  readonly round: number;
   readonly slot: number;
   readonly members: readonly NodeId[];
   readonly change: Command<Reconfigure> | null;
@@ -24,7 +23,7 @@ export class Configurations {
   all: readonly ChainConfiguration[];
 
   constructor(members: readonly NodeId[]) {
-    this.all = [{ length: 0, slot: 0, members, change: null }];
+    this.all = [{ round: 0, slot: 0, members, change: null }];
   }
 
   get newest(): ChainConfiguration {
@@ -32,27 +31,28 @@ export class Configurations {
   }
 
   /** `slots` is the number of slots in the chain, including this consensus. */
-  append(consensus: Consensus, length: number, slots: number): void {
-    const { configuration } = consensus;
+  append(consensus: Consensus, slots: number): void {
+    const { configuration, round } = consensus;
     if (configuration === undefined) return;
     this.all = [
       ...this.all,
-      { length, slot: slots - slotsOf(consensus) + 1, members: configuration.members, change: configuration.change },
+      { round, slot: slots - slotsOf(consensus) + 1, members: configuration.members, change: configuration.change },
     ];
   }
 
-  truncate(length: number): void {
-    if (this.newest.length > length) this.all = this.all.filter((each) => each.length <= length);
+  /** Removes those after this round. */
+  truncate(round: number): void {
+    if (this.newest.round > round) this.all = this.all.filter((each) => each.round <= round);
   }
 
   /**
-   * The configuration in force at the length up to which the chain is confirmed, and every later one up to `length`.
-   * Each of them needs its own majority.
+   * The configuration in force in the round up to which the chain is confirmed, and every later one up to `round`. Each
+   * of them needs its own majority.
    */
-  inForce(confirmed: number, length: number): readonly ChainConfiguration[] {
+  inForce(confirmed: number, round: number): readonly ChainConfiguration[] {
     if (this.all.length === 1) return this.all;
-    const first = this.all.findLastIndex((each) => each.length <= confirmed);
-    return this.all.slice(Math.max(0, first)).filter((each) => each.length <= Math.max(length, confirmed));
+    const first = this.all.findLastIndex((each) => each.round <= confirmed);
+    return this.all.slice(Math.max(0, first)).filter((each) => each.round <= Math.max(round, confirmed));
   }
 }
 

@@ -3,8 +3,7 @@
 import type { Advice, Expected, ExpectedLoad, Facts, NodeId } from '../../contract.ts';
 import { roundTripMs } from '../../kit/latency.ts';
 import { majorityOf } from '../../kit/quorum.ts';
-import { oneWayMs, timesOf, timingWarnings } from './options.ts';
-import type { Options } from './options.ts';
+import { oneWayMs, type Options, timesOf, timingWarnings } from './options.ts';
 
 /** The time until a majority has answered a leader's message. Each node flushes once first, the leader too. */
 function quorumMs(facts: Facts, leader: NodeId): number {

@@ -44,7 +44,7 @@ describe('forwards', () => {
     const { machine } = bench('n3', 6);
     for (const round of [6, 7])
       machine.message('n1', { forward: { round, last_consensus: GENESIS, log_entries: [put('c1:1')] } });
-    expect([...machine.collected.keys()]).toEqual([7]);
+    expect([...machine.batches.collected.keys()]).toEqual([7]);
   });
 
   test('are not proposed if their commands were stored in the meantime', () => {
@@ -87,7 +87,7 @@ describe('forwards', () => {
     ]);
     const leader = bench('n5', 6);
     leader.machine.message('n1', { forward: { round: 6, last_consensus: GENESIS, log_entries: many } });
-    expect(leader.machine.collected.get(6)?.size).toBe(20_000);
+    expect(leader.machine.batches.collected.get(6)?.size).toBe(20_000);
   });
 
   test('fill a message to the last byte', () => {
@@ -101,7 +101,7 @@ describe('forwards', () => {
     const collected = (batchBytes: number) => {
       const { machine } = bench('n5', 6, { batchBytes });
       machine.message('n1', { forward: { round: 6, last_consensus: GENESIS, log_entries: [put('c1:1')] } });
-      return machine.collected.get(6)?.size;
+      return machine.batches.collected.get(6)?.size;
     };
     expect([collected(bytes), collected(bytes - 1)]).toEqual([1, 0]);
   });

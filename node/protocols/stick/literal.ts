@@ -11,7 +11,7 @@
 // State                  | Durable | Meaning
 // chain                  | yes     | the consensuses stored here, each with the hash of the one before
 // pending                | no      | commands submitted here and not seen confirmed; sent again in each round
-// collected              | no      | commands forwarded to this node, by the round that it leads
+// batches.collected      | no      | commands forwarded to this node, by the round that it leads
 // proposal, votes        | no      | this node's proposal as the leader of this round, and the votes for it
 // votedRound             | no      | the last round in which this node voted
 // candidate              | no      | a ProtoConsensus that waits until this node has caught up
@@ -22,38 +22,27 @@
 // - A consensus is stored only directly after the one that it names.
 
 import type { Command, CommandId, Env, Json, Machine, NodeId, Status } from '../../contract.ts';
-import { commandsOf, fieldsOf, listOf } from '../../kit/shape.ts';
-import type { Fields } from '../../kit/shape.ts';
-import { Chain, consensusOf, refOf } from './chain.ts';
-import type { Consensus, Ref } from './chain.ts';
+import { ENVELOPE_BYTES } from '../../kit/pages.ts';
+import { commandsOf, type Fields, fieldsOf, listOf } from '../../kit/shape.ts';
+import { Batches, MAX_PENDING } from './batches.ts';
+import { Chain, type Consensus, consensusOf, type Ref, refOf } from './chain.ts';
 import { Leaders } from './leaders.ts';
-import { delayMs, timesOf } from './options.ts';
-import type { Options, Times } from './options.ts';
+import type { Forward } from './messages.ts';
+import { type Options, type Times, timesOf } from './options.ts';
 
 type Message =
   | { readonly protoconsensus: Consensus }
   | { readonly vote: { readonly round: number; readonly voter: string } }
   | { readonly consensus: Consensus }
-  | {
-      readonly forward: {
-        readonly round: number;
-        readonly last_consensus: Ref;
-        readonly log_entries: readonly Command[];
-      };
-    }
+  | { readonly forward: Forward }
   | { readonly fetch: { readonly round: number; readonly from: Ref } }
   | { readonly catchup: { readonly round: number; readonly consensuses: readonly Consensus[] } };
-
-/** Space for the other fields of a message. */
-const ENVELOPE_BYTES = 512;
-const MAX_PENDING = 20_000;
-const MAX_COLLECTED = 20_000;
 
 export class Literal implements Machine<Json, Consensus> {
   readonly env: Env<Json, Consensus, Options>;
   readonly others: readonly NodeId[];
   readonly configurations: Status['configurations'];
-  readonly maxBatchBytes: number;
+  readonly batches: Batches;
   readonly times: Times;
   round = 0;
   leader: NodeId | null = null;
@@ -65,7 +54,6 @@ export class Literal implements Machine<Json, Consensus> {
   committed = 0;
   commitSlot = 0;
   pending = new Map<CommandId, Command>();
-  collected = new Map<number, Map<CommandId, Command>>();
   due: 'propose' | 'count' | null = null;
   proposal: Consensus | null = null;
   votes = new Set<NodeId>();
@@ -79,7 +67,7 @@ export class Literal implements Machine<Json, Consensus> {
     this.others = env.members.filter((id) => id !== env.self);
     this.configurations = [{ slot: 0, members: env.members }];
     this.times = timesOf(env.options);
-    this.maxBatchBytes = Math.min(env.options.batchBytes, env.maxMessageBytes - ENVELOPE_BYTES);
+    this.batches = new Batches(env, this.chain, ENVELOPE_BYTES);
   }
 
   start(entries: readonly Consensus[]): void {
@@ -109,8 +97,7 @@ export class Literal implements Machine<Json, Consensus> {
     for (const command of batch) {
       if (this.chain.ids.has(command.id)) continue;
       if (command.op.type === 'reconfigure') this.env.reject(command.id, 'malformed');
-      else if (this.pending.size >= MAX_PENDING || this.env.sizeOf(command) > this.maxBatchBytes)
-        this.env.reject(command.id, 'busy');
+      else if (this.pending.size >= MAX_PENDING || !this.batches.fits(command)) this.env.reject(command.id, 'busy');
       else {
         this.pending.set(command.id, command);
         fresh.push(command);
@@ -166,31 +153,20 @@ export class Literal implements Machine<Json, Consensus> {
     this.candidate = null;
     this.votes.clear();
     this.asked = null;
-    for (const old of this.collected.keys()) if (old < round) this.collected.delete(old);
+    this.batches.forgetBefore(round);
     env.setAlarm('round', (round + 1) * times.roundMs);
     if (this.leader === env.self) env.setAlarm(`propose:${round}`, round * times.roundMs + times.slackMs);
-    this.#forward(this.#batch(this.pending.values()), round);
+    this.#forward(this.batches.of(this.pending.values()), round);
   }
 
   /** Sends commands to the leader of the first round, from `fromRound` on, that they can reach before its Phase One. */
   #forward(entries: readonly Command[], fromRound: number): void {
     if (entries.length === 0) return;
-    const { env } = this;
-    const { roundMs, slackMs } = this.times;
-    const nowMs = env.wallClock();
-    let round = fromRound;
-    let leader = this.#leaderOf(round);
-    while (nowMs + this.#delayMs(leader) > round * roundMs + slackMs) leader = this.#leaderOf(++round);
-    if (leader === env.self) {
-      for (const command of entries) this.#collect(round, command);
-      return;
-    }
-    let rest = entries;
-    while (rest.length > 0) {
-      const batch = this.#batch(rest);
-      this.#send(leader, { forward: { round, last_consensus: this.chain.head, log_entries: batch } });
-      rest = rest.slice(batch.length);
-    }
+    const round = this.batches.reachable(fromRound, Infinity, (each) => this.#leaderOf(each));
+    const leader = this.#leaderOf(round);
+    this.batches.handOver(leader, round, entries, (batch) =>
+      this.#send(leader, { forward: { round, last_consensus: this.chain.head, log_entries: batch } }),
+    );
   }
 
   #forwarded(forward: Fields | null): void {
@@ -198,33 +174,14 @@ export class Literal implements Machine<Json, Consensus> {
     const entries = commandsOf(forward?.['log_entries']);
     if (entries === null || (round !== this.round && round !== this.round + 1)) return;
     if (this.#leaderOf(round) !== this.env.self) return;
-    for (const command of entries) if (!this.chain.ids.has(command.id)) this.#collect(round, command);
-  }
-
-  #collect(round: number, command: Command): void {
-    let entries = this.collected.get(round);
-    if (entries === undefined) this.collected.set(round, (entries = new Map()));
-    if (entries.size < MAX_COLLECTED && this.env.sizeOf(command) <= this.maxBatchBytes)
-      entries.set(command.id, command);
-  }
-
-  /** As many of these commands as one message can hold, without those that are already stored. */
-  #batch(commands: Iterable<Command>): readonly Command[] {
-    const batch: Command[] = [];
-    let bytes = 0;
-    for (const command of commands) {
-      if (this.chain.ids.has(command.id)) continue;
-      bytes += this.env.sizeOf(command) + 1;
-      if (bytes > this.maxBatchBytes + 1) break;
-      batch.push(command);
-    }
-    return batch;
+    const fresh = entries.filter(({ id }) => !this.chain.ids.has(id));
+    this.batches.collect(round, fresh);
   }
 
   /** Phase One. Without entries there is no consensus in this round. */
   #propose(): void {
     const { env, round, times } = this;
-    const entries = this.#batch(this.collected.get(round)?.values() ?? []);
+    const entries = this.batches.of(this.batches.take(round));
     if (entries.length === 0 || this.votedRound === round) return;
     this.proposal = { round, leader: env.address(env.self), last_consensus: this.chain.head, log_entries: entries };
     this.votedRound = round;
@@ -292,11 +249,8 @@ export class Literal implements Machine<Json, Consensus> {
    * Asks the leader of this round, once for each end of the chain. If the answer is lost, the next round asks again.
    */
   #catchUp(newer: Ref): void {
-    const {
-      leader,
-      round,
-      chain: { head },
-    } = this;
+    const { leader, round } = this;
+    const { head } = this.chain;
     if (leader === null || newer.round <= head.round || this.asked === head) return;
     this.asked = head;
     this.#send(leader, { fetch: { round, from: head } });
@@ -338,9 +292,5 @@ export class Literal implements Machine<Json, Consensus> {
 
   #leaderOf(round: number): NodeId {
     return this.leaders.of(round, this.env.members, (id) => this.env.address(id));
-  }
-
-  #delayMs(to: NodeId): number {
-    return delayMs(this.env.options, this.env.self, to);
   }
 }

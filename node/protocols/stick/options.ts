@@ -4,6 +4,7 @@
 //   | Phase 0  | ProtoConsensus →  ← votes | Consensus →              |
 
 import type { Facts, Json, NodeId, Problem } from '../../contract.ts';
+import { Problems, type Resolved } from '../../kit/problems.ts';
 import { fieldsOf } from '../../kit/shape.ts';
 
 export type Delays = { readonly [from: NodeId]: { readonly [to: NodeId]: number } };
@@ -164,64 +165,50 @@ function isTime(value: unknown): value is number {
 }
 
 function errorsIn(options: Options, times: Times, facts: Facts): readonly Problem[] {
-  const problems: Problem[] = [];
-  const error = (option: string, message: string) => problems.push({ level: 'error', option, message });
+  const problems = new Problems();
   const { variant, phaseTwo, fastPath, keepLeaders, batchBytes, delaysMs } = options;
   const { roundMs, slackMs, countMs } = times;
-  if (facts.leader !== null) error('leader', 'STICK cannot pin a leader: a hash chooses another one each round');
-  if (!VARIANTS.includes(variant)) error('variant', `is ${VARIANTS.join(', ')}, not ${JSON.stringify(variant)}`);
+  if (facts.leader !== null)
+    problems.refuse('leader', 'STICK cannot pin a leader: a hash chooses another one each round');
+  problems.oneOf('variant', VARIANTS, variant, ', ');
   for (const option of ['roundMs', 'slackMs', 'countMs'] as const) {
     if (options[option] !== 'auto' && !isTime(options[option]))
-      error(option, `is auto or a number of milliseconds, not ${JSON.stringify(options[option])}`);
+      problems.wrong(option, 'auto or a number of milliseconds', options[option]);
   }
-  if (problems.length > 0) return problems;
-  if (!(roundMs >= 1)) error('roundMs', `a round lasts at least 1 ms, not ${roundMs}`);
+  if (problems.all.length > 0) return problems.all;
+  if (!(roundMs >= 1)) problems.refuse('roundMs', `a round lasts at least 1 ms, not ${roundMs}`);
   if (!(slackMs >= 0 && slackMs < countMs))
-    error('slackMs', `Phase Zero ends before Phase Two: 0 ≤ slackMs (${slackMs}) < countMs (${countMs})`);
+    problems.refuse('slackMs', `Phase Zero ends before Phase Two: 0 ≤ slackMs (${slackMs}) < countMs (${countMs})`);
   if (!(countMs < roundMs))
-    error('countMs', `Phase Two begins within the round: countMs (${countMs}) < roundMs (${roundMs})`);
-  if (phaseTwo !== 'clock' && phaseTwo !== 'event')
-    error('phaseTwo', `is clock or event, not ${JSON.stringify(phaseTwo)}`);
-  else if (phaseTwo === 'event' && variant === 'literal')
-    error('phaseTwo', 'literal counts by the clock: take variant: report or ack, or phaseTwo: clock');
+    problems.refuse('countMs', `Phase Two begins within the round: countMs (${countMs}) < roundMs (${roundMs})`);
+  problems.oneOf('phaseTwo', ['clock', 'event'], phaseTwo);
+  if (phaseTwo === 'event' && variant === 'literal')
+    problems.refuse('phaseTwo', 'literal counts by the clock: take variant: report or ack, or phaseTwo: clock');
   if (fastPath && variant !== 'report')
-    error('fastPath', `only report has reports that could be left out: take variant: report, not ${variant}`);
+    problems.refuse('fastPath', `only report has reports that could be left out: take variant: report, not ${variant}`);
   if (!Number.isInteger(keepLeaders) || keepLeaders < 0 || keepLeaders > MAX_KEPT_LEADERS)
-    error('keepLeaders', `is a whole number of rounds from 0 to ${MAX_KEPT_LEADERS}, not ${keepLeaders}`);
+    problems.refuse('keepLeaders', `is a whole number of rounds from 0 to ${MAX_KEPT_LEADERS}, not ${keepLeaders}`);
   if (!(batchBytes >= MIN_BATCH_BYTES))
-    error(
+    problems.refuse(
       'batchBytes',
       `a consensus holds at least one entry, for which ${MIN_BATCH_BYTES} bytes are little, not ${batchBytes}`,
     );
   if (delaysMs !== 'auto' && !isDelays(delaysMs))
-    error('delaysMs', "is 'auto', or the one-way delay in ms by node and node: { n1: { n2: 40 } }");
-  return problems;
+    problems.refuse('delaysMs', "is 'auto', or the one-way delay in ms by node and node: { n1: { n2: 40 } }");
+  return problems.all;
 }
 
 /** Called when a run is planned. Returns errors for impossible values, and warnings if a round is too short. */
-export function resolve(
-  options: Options,
-  facts: Facts,
-): { readonly options: Options; readonly problems: readonly Problem[] } {
+export function resolve(options: Options, facts: Facts): Resolved<Options> {
   const network = networkBoundsOf(facts);
   const times = plannedTimes(options, network);
-  const problems = errorsIn(options, times, facts);
-  const resolved = {
-    ...options,
-    ...(problems.length === 0 ? times : {}),
-    delaysMs: options.delaysMs === 'auto' ? delaysOf(facts) : options.delaysMs,
-  };
-  return {
-    options: resolved,
-    problems:
-      problems.length > 0
-        ? problems
-        : timingWarnings(
-            resolved,
-            facts,
-            options.slackMs === 'auto' && options.variant !== 'literal' ? shortestTimes(options, network).slackMs : 0,
-          ),
-  };
+  const errors = errorsIn(options, times, facts);
+  const delaysMs = options.delaysMs === 'auto' ? delaysOf(facts) : options.delaysMs;
+  if (errors.length > 0) return { options: { ...options, delaysMs }, problems: errors };
+  const resolved = { ...options, ...times, delaysMs };
+  const isSlackOpen = options.slackMs === 'auto' && options.variant !== 'literal';
+  const leastSlackMs = isSlackOpen ? shortestTimes(options, network).slackMs : 0;
+  return { options: resolved, problems: timingWarnings(resolved, facts, leastSlackMs) };
 }
 
 /**
@@ -236,8 +223,7 @@ export function timingWarnings(options: Options, facts: Facts, leastSlackMs = 0)
   if (isSingleNode) return [];
   const { roundMs, slackMs, countMs } = timesOf(options);
   const { variant } = options;
-  const problems: Problem[] = [];
-  const warn = (option: string, message: string) => problems.push({ level: 'warning', option, message });
+  const problems = new Problems();
   const oneWay = `one-way ${rounded(maxDelayMs)}`;
   const skew = `skew ${rounded(skewMs)}`;
   const fsync = `fsync ${rounded(fsyncMs)}`;
@@ -246,7 +232,7 @@ export function timingWarnings(options: Options, facts: Facts, leastSlackMs = 0)
   const phaseZeroMs = Math.max(slackMs, leastSlackMs);
   const roundBoundMs = phaseZeroMs + 3 * maxDelayMs + skewMs + (variant === 'literal' ? fsyncMs : flushesMs);
   if (roundMs < roundBoundMs) {
-    warn(
+    problems.warn(
       'roundMs',
       `${roundMs} ms is shorter than the bound of ${rounded(roundBoundMs)} ms: slack ${rounded(phaseZeroMs)} + 3 × ` +
         `${oneWay} + ${skew} + fsync ` +
@@ -255,13 +241,13 @@ export function timingWarnings(options: Options, facts: Facts, leastSlackMs = 0)
   }
   if (variant === 'report' && !options.fastPath) {
     if (slackMs < reportsMs)
-      warn(
+      problems.warn(
         'slackMs',
         `${rounded(slackMs)} ms is shorter than the bound of ${rounded(reportsMs)} ms: ${oneWay} + ` +
           `${skew} + ${fsync}; reports come after Phase Zero, and rounds late`,
       );
   } else if (slackMs < skewMs - minDelayMs) {
-    warn(
+    problems.warn(
       'slackMs',
       `${rounded(slackMs)} ms is shorter than the bound of ${rounded(skewMs - minDelayMs)} ms: ${skew} − ` +
         `shortest one-way ${rounded(minDelayMs)}; a ProtoConsensus can arrive before its round`,
@@ -270,27 +256,27 @@ export function timingWarnings(options: Options, facts: Facts, leastSlackMs = 0)
   const proposedMs = variant === 'report' ? Math.max(slackMs, reportsMs) : slackMs;
   const votesMs = proposedMs + 2 * maxDelayMs + flushesMs;
   if (countMs < votesMs)
-    warn(
+    problems.warn(
       'countMs',
       `${rounded(countMs)} ms is before ${rounded(votesMs)} ms: ${proposedMs === slackMs ? 'slack' : 'reports'} ` +
         `${rounded(proposedMs)} + round trip ${rounded(2 * maxDelayMs)}` +
         `${flushesMs === 0 ? '' : ` + fsync ${rounded(flushesMs)}`}; votes will miss the count`,
     );
   if (variant === 'literal' && countMs + maxDelayMs + skewMs + fsyncMs >= roundMs) {
-    warn(
+    problems.warn(
       'countMs',
       `${rounded(countMs)} + ${oneWay} + ${skew} + ${fsync} ms reaches ` +
         `the end of the round (${roundMs}): a Consensus can arrive too late, and its writes are lost`,
     );
   }
   if (variant === 'ack' && countMs + 2 * maxDelayMs + fsyncMs >= roundMs) {
-    warn(
+    problems.warn(
       'countMs',
       `${rounded(countMs)} + round trip ${rounded(2 * maxDelayMs)} + ${fsync} ms reaches the end of the ` +
         `round (${roundMs}): acknowledgements come in the next one`,
     );
   }
-  return problems;
+  return problems.all;
 }
 
 function rounded(ms: number): string {

@@ -23,21 +23,19 @@
 // - A leader continues the highest accepted ProtoConsensus that a majority of each configuration in force reports, and
 //   never a lower one. So every later proposal continues what is decided.
 
-import type { Json, Machine, NodeId } from '../../contract.ts';
-import { refTo } from './chain.ts';
-import type { Consensus } from './chain.ts';
-import { haveMajorities, unionOf } from './configurations.ts';
-import type { ChainConfiguration } from './configurations.ts';
-import { EARLY_ROUNDS, Leading } from './leading.ts';
-import { idleOf, isBelow, NO_BALLOT, protoOf, publishedOf, reportOf, voteOf } from './messages.ts';
-import type { Ballot, Head } from './messages.ts';
+import type { Json, NodeId } from '../../contract.ts';
+import type { CatchUp } from './catch-up.ts';
+import { type Consensus, refTo } from './chain.ts';
+import { type ChainConfiguration, haveMajorities, unionOf } from './configurations.ts';
+import { EARLY_ROUNDS, type Entries } from './entries.ts';
+import { type Head, idleOf, isBelow, later, protoOf, publishedOf, reportOf, voteOf, type Waiting } from './messages.ts';
 import { longestDelayMs } from './options.ts';
-import type { DiskEntry } from './state.ts';
+import type { Rounds } from './rounds.ts';
+import type { State, StickEnv } from './state.ts';
 
 /** Message delays of a proposal, its votes and the Consensus. */
 const TRIPS = 3;
 
-type Candidate = { readonly from: NodeId; readonly proto: Consensus; readonly hash: string };
 /** `by` is sorted, so that the explorer does not take another order of arrival for another state. */
 type Reports = {
   readonly highest: Head;
@@ -53,23 +51,41 @@ type Open = {
   readonly votes: Set<NodeId>;
 };
 
-export class Report extends Leading implements Machine<Json, DiskEntry> {
+export class Report {
+  readonly env: StickEnv;
+  readonly state: State;
+  readonly rounds: Rounds;
+  readonly catchUp: CatchUp;
+  readonly entries: Entries;
   reports = new Map<number, Reports | null>();
-  candidate: Candidate | null = null;
+  candidate: Waiting | null = null;
   open: Open | null = null;
+  /** The last round reported for since the start. This node proposes only in that round. */
+  reported = 0;
+
+  constructor(parts: Pick<Report, 'env' | 'state' | 'rounds' | 'catchUp' | 'entries'>) {
+    this.env = parts.env;
+    this.state = parts.state;
+    this.rounds = parts.rounds;
+    this.catchUp = parts.catchUp;
+    this.entries = parts.entries;
+  }
+
+  notePresence(from: NodeId, message: Json): void {
+    const proto = protoOf(message);
+    const round = (reportOf(message) ?? proto)?.round;
+    const led = (idleOf(message) ?? proto)?.round;
+    if (round !== undefined) this.rounds.noteHeard(from, round);
+    if (led !== undefined) this.rounds.noteMajority(led);
+  }
 
   message(from: NodeId, message: Json): void {
     const report = reportOf(message);
     const proto = protoOf(message);
     const idle = idleOf(message);
-    const round = (report ?? proto)?.round;
-    const led = (idle ?? proto)?.round;
-    if (round !== undefined) this.noteHeard(from, round);
-    if (led !== undefined) this.noteMajority(led);
-    this.handleShared(from, message);
-    if (idle !== null) this.learnDecided(from, idle.confirmed);
+    if (idle !== null) this.catchUp.learnDecided(from, idle.confirmed);
     if (report !== null) this.#reported(from, report);
-    if (proto !== null && proto.leader === this.env.address(from)) this.#proposed(from, proto);
+    if (proto !== null && proto.leader === this.env.address(from)) this.candidate = later(this.candidate, from, proto);
     const vote = voteOf(message);
     if (vote !== null && vote.hash === this.open?.hash) this.open.votes.add(from);
     const published = publishedOf(message);
@@ -79,72 +95,66 @@ export class Report extends Leading implements Machine<Json, DiskEntry> {
   /** Acts after the last input of a turn, so that a message that arrives just as a phase begins still counts. */
   turn(): void {
     this.#vote();
-    if (this.phaseOne === this.round) this.#propose();
+    if (this.rounds.phaseOne === this.rounds.round) this.#propose();
     this.#count();
   }
 
   /** Phase Zero. A node does not report for a round up to its promise, which also holds after a restart. */
-  override onRoundEntered(): void {
-    const { env, leader, round } = this;
-    if (leader === null || round <= this.promised.round || !this.hasVote) return;
-    this.promise({ round, leader: env.address(leader) });
-    this.persist({});
+  onRoundEntered(): void {
+    const { env } = this;
+    const { leader, round } = this.rounds;
+    if (leader === null || round <= this.state.promised.round || !this.state.hasVote) return;
+    this.state.promiseDurably({ round, leader: env.address(leader) });
     this.reported = round;
-    const recovery = this.recovery === null ? {} : { recovery: this.recovery.number };
-    this.send(leader, { report: { round, accepted: this.head, ...recovery } });
-    env.setAlarm('hello', round * this.times.roundMs + this.times.countMs);
+    const recovery = this.state.recovery === null ? {} : { recovery: this.state.recovery.number };
+    this.state.send(leader, { report: { round, accepted: this.state.head, ...recovery } });
+    env.setAlarm('hello', round * this.state.times.roundMs + this.state.times.countMs);
   }
 
-  override forgetBefore(round: number): void {
-    super.forgetBefore(round);
+  forgetBefore(round: number): void {
     for (const old of this.reports.keys()) if (old < round) this.reports.delete(old);
   }
 
   #reported(from: NodeId, report: ReportMessage): void {
-    if (report.round < this.clockRound || report.round > this.clockRound + EARLY_ROUNDS) return;
+    if (report.round < this.rounds.clockRound || report.round > this.rounds.clockRound + EARLY_ROUNDS) return;
     const before = this.reports.get(report.round);
     if (before !== null)
       this.reports.set(
         report.round,
         joined(before ?? { highest: report.accepted, by: [], recoveries: {} }, from, report),
       );
-    if (isBelow(this.head, report.accepted)) this.fetch(from, report.accepted);
+    if (isBelow(this.state.head, report.accepted)) this.catchUp.fetch(from, report.accepted);
   }
 
   /** Phase One. If reports or the chain are late, the leader proposes as long as the votes can still arrive in time. */
   #propose(): void {
-    const {
-      env,
-      round,
-      times: { roundMs, slackMs },
-    } = this;
+    const { env } = this;
+    const { round } = this.rounds;
+    const { roundMs, slackMs } = this.state.times;
     const ballot = { round, leader: env.address(env.self) };
-    if (this.reported !== round || this.promised.leader !== ballot.leader || this.promised.round !== round) return;
-    const farthestMs = longestDelayMs(env.options, env.self, unionOf(this.jointAt(this.chain.length)));
+    if (this.reported !== round || this.state.promised.leader !== ballot.leader || this.state.promised.round !== round)
+      return;
+    const farthestMs = longestDelayMs(env.options, env.self, unionOf(this.state.activeConfigurations));
     const latestMs = round * roundMs + Math.max(slackMs, roundMs - TRIPS * farthestMs);
     if (env.wallClock() > latestMs || !this.#mayBuild(round)) return;
-    this.phaseOne = 0;
+    this.rounds.endPhaseOne();
     this.reports.set(round, null);
     // The chain may have brought a newer configuration, in which another node leads this round.
-    if (this.leaderOf(round) !== env.self) return;
-    const proposal = this.proposal();
-    this.noteMajority(round);
+    if (this.rounds.leaderOf(round) !== env.self) return;
+    const proposal = this.entries.proposal();
+    this.rounds.noteMajority(round);
     if (proposal === null) {
-      env.sendBeforeDurable(this.others, { idle: { round, confirmed: this.confirmedRef } });
+      env.sendBeforeDurable(this.state.others, { idle: { round, confirmed: this.state.confirmedRef } });
       return;
     }
-    this.accept(this.chain.length, [proposal]);
-    const joint = this.jointAt(this.chain.length);
-    const { hash } = this.chain.head;
+    this.state.accept(this.state.chain.length, [proposal]);
+    const joint = this.state.activeConfigurations;
+    const { hash } = this.state.chain.head;
     this.open = { round, hash, joint, votes: new Set() };
     // The leader votes by a message to itself, which arrives when the proposal is durable.
-    this.send(
-      unionOf(joint).filter((id) => id !== env.self),
-      { protoconsensus: proposal },
-    );
-    this.send(env.self, { vote: { round, voter: ballot.leader, hash } });
-    if (env.options.phaseTwo === 'event') this.phaseTwo = round;
-    else env.setAlarm(`count:${round}`, round * roundMs + this.times.countMs);
+    this.state.send(this.state.others, { protoconsensus: proposal });
+    this.state.send(env.self, { vote: { round, voter: ballot.leader, hash } });
+    this.rounds.awaitPhaseTwo();
   }
 
   /**
@@ -153,11 +163,11 @@ export class Report extends Leading implements Machine<Json, DiskEntry> {
    */
   #mayBuild(round: number): boolean {
     const reports = this.reports.get(round);
-    const highest: Ballot = reports?.highest ?? NO_BALLOT;
-    if (isBelow(this.head, highest)) return false;
+    const highest = reports?.highest;
+    if (highest !== undefined && isBelow(this.state.head, highest)) return false;
     const counts = (id: NodeId) =>
-      reports?.by.includes(id) === true && this.chain.recoveryOf(id) === (reports.recoveries[id] ?? null);
-    return this.#isFast(round) || haveMajorities(this.jointAt(this.chain.length), counts);
+      reports?.by.includes(id) === true && this.state.chain.recoveryOf(id) === (reports.recoveries[id] ?? null);
+    return this.#isFast(round) || haveMajorities(this.state.activeConfigurations, counts);
   }
 
   /**
@@ -165,48 +175,38 @@ export class Report extends Leading implements Machine<Json, DiskEntry> {
    * are not needed. This does not hold while members change.
    */
   #isFast(round: number): boolean {
-    return this.env.options.fastPath && this.head.round === round - 1 && this.jointAt(this.chain.length).length === 1;
-  }
-
-  #proposed(from: NodeId, proto: Consensus): void {
-    const { candidate } = this;
-    if (candidate === null || !isBelow(proto, candidate.proto))
-      this.candidate = { from, proto, hash: refTo(proto).hash };
+    return (
+      this.env.options.fastPath && this.state.head.round === round - 1 && this.state.activeConfigurations.length === 1
+    );
   }
 
   #vote(): void {
-    const { candidate, chain, env } = this;
-    if (candidate === null || !this.hasVote || !this.hasHeardMajority(candidate.proto.round)) return;
+    const { candidate, env } = this;
+    if (candidate === null || !this.state.hasVote || !this.rounds.hasHeardMajority(candidate.proto.round)) return;
     const { from, proto, hash } = candidate;
-    const isMine = this.head.hash === hash;
+    const isMine = this.state.head.hash === hash;
     // A higher ballot was promised, or another proposal of this ballot was accepted.
-    if (isBelow(proto, this.promised) || (!isMine && !isBelow(this.head, proto))) {
+    if (isBelow(proto, this.state.promised) || (!isMine && !isBelow(this.state.head, proto))) {
       this.candidate = null;
       return;
     }
-    const keep = chain.lengths.get(proto.last_consensus.hash);
-    if (keep === undefined) {
-      this.fetch(from, proto.last_consensus);
-      return;
-    }
-    this.candidate = null;
-    if (keep < this.confirmed) return;
-    if (!isMine) this.accept(keep, [proto]);
-    const { confirmed } = proto;
-    if (confirmed !== undefined) this.learnDecided(from, confirmed);
-    this.send(from, { vote: { round: proto.round, voter: env.address(env.self), hash } });
+    const outcome = this.catchUp.adopt(candidate);
+    if (outcome !== 'missing') this.candidate = null;
+    if (outcome === 'stored')
+      this.state.send(from, { vote: { round: proto.round, voter: env.address(env.self), hash } });
   }
 
   /** Phase Two. Late votes count too, even in later rounds. */
   #count(): void {
-    const { chain, env, open } = this;
-    if (open === null || (open.round === this.round && this.phaseTwo !== this.round)) return;
+    const { env, open } = this;
+    const { chain } = this.state;
+    if (open === null || !this.rounds.mayCount(open.round)) return;
     if (!haveMajorities(open.joint, (id) => open.votes.has(id))) return;
     this.open = null;
     const length = chain.lengths.get(open.hash);
     if (length === undefined) return;
-    this.confirmTo(length);
-    const consensus = chain.consensuses[length - 1] as Consensus;
+    this.state.confirmTo(length);
+    const consensus = chain.at(length) as Consensus;
     const others = unionOf(open.joint).filter((id) => id !== env.self);
     env.sendBeforeDurable(others, { consensus });
   }
@@ -214,15 +214,15 @@ export class Report extends Leading implements Machine<Json, DiskEntry> {
   /** Stores a decided Consensus, whatever this node has promised. */
   #published(from: NodeId, consensus: Consensus): void {
     const ref = refTo(consensus);
-    const keep = this.chain.lengths.get(consensus.last_consensus.hash);
+    const keep = this.state.chain.lengths.get(consensus.last_consensus.hash);
     if (
-      !this.chain.lengths.has(ref.hash) &&
+      !this.state.chain.lengths.has(ref.hash) &&
       keep !== undefined &&
-      keep >= this.confirmed &&
-      isBelow(this.head, consensus)
+      keep >= this.state.confirmed &&
+      isBelow(this.state.head, consensus)
     )
-      this.accept(keep, [consensus]);
-    this.learnDecided(from, ref);
+      this.state.accept(keep, [consensus]);
+    this.catchUp.learnDecided(from, ref);
   }
 }
 

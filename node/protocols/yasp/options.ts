@@ -1,8 +1,9 @@
 // The options of both variants, their resolution when a run is planned, and the expected latency with a permanent
 // leader.
 
-import type { Claim, Expected, ExpectedLoad, Facts, Leadership, NodeId, Problem } from '../../contract.ts';
+import type { Claim, Expected, ExpectedLoad, Facts, Leadership, NodeId } from '../../contract.ts';
 import { largestRoundTripMs, roundTripMs, withGroupCommit } from '../../kit/latency.ts';
+import { Problems, type Resolved } from '../../kit/problems.ts';
 
 export type Options = {
   /**
@@ -66,61 +67,47 @@ export function timeoutOf({ variant, timeoutMs }: Options): number {
   return variant === 'literal' ? LITERAL_TIMEOUT_MS : MIN_TIMEOUT_MS;
 }
 
-function resolveTimeout(options: Options, facts: Facts, problems: Problem[]): number {
+function resolveTimeout(options: Options, facts: Facts, problems: Problems): number {
   const roundTrip = largestRoundTripMs(facts) + facts.fsyncMs;
   const automatic =
     options.variant === 'literal' ? LITERAL_TIMEOUT_MS : Math.max(MIN_TIMEOUT_MS, Math.ceil(ROUND_TRIPS * roundTrip));
   const { timeoutMs } = options;
   if (timeoutMs === 'auto') return automatic;
   if (typeof timeoutMs !== 'number' || timeoutMs < 1) {
-    problems.push({
-      level: 'error',
-      option: 'timeoutMs',
-      message: `is auto or milliseconds from 1 on, not ${JSON.stringify(timeoutMs)}`,
-    });
+    problems.wrong('timeoutMs', 'auto or milliseconds from 1 on', timeoutMs);
     return automatic;
   }
   if (timeoutMs <= 2 * roundTrip) {
-    problems.push({
-      level: 'warning',
-      option: 'timeoutMs',
-      message:
-        `${timeoutMs} ms is no more than two of the largest round trips (${roundTrip} ms with a durable write): ` +
+    problems.warn(
+      'timeoutMs',
+      `${timeoutMs} ms is no more than two of the largest round trips (${roundTrip} ms with a durable write): ` +
         `leaders are given up before they can finish; auto takes ${automatic}`,
-    });
+    );
   }
   return timeoutMs;
 }
 
 /** Called when a run is planned. */
-export function resolve(
-  options: Options,
-  facts: Facts,
-): { readonly options: Options; readonly problems: readonly Problem[] } {
-  const problems: Problem[] = [];
-  const refuse = (option: string, message: string) => problems.push({ level: 'error', option, message });
-  const among = (option: 'variant' | 'bcpeers', ...values: readonly string[]) => {
-    if (!values.includes(options[option]))
-      refuse(option, `is ${values.join(' or ')}, not ${JSON.stringify(options[option])}`);
-  };
+export function resolve(options: Options, facts: Facts): Resolved<Options> {
+  const problems = new Problems();
   const whole = (option: 'interval' | 'window' | 'dataSize' | 'stopAfterMs', least: number, most: number) => {
     const value = options[option];
     if (typeof value !== 'number' || !Number.isInteger(value) || value < least || value > most)
-      refuse(option, `is a whole number from ${least} to ${most}, not ${JSON.stringify(value)}`);
+      problems.wrong(option, `a whole number from ${least} to ${most}`, value);
   };
-  among('variant', 'safe', 'literal');
-  among('bcpeers', 'all', 'quorum');
+  problems.oneOf('variant', ['safe', 'literal'], options.variant);
+  problems.oneOf('bcpeers', ['all', 'quorum'], options.bcpeers);
   whole('interval', options.variant === 'literal' ? 1 : 0, 1_000_000);
   whole('window', 1, 4_096);
   if (options.dataSize !== null) whole('dataSize', 1, MAX_DATA_BYTES);
   if (options.stopAfterMs !== null) whole('stopAfterMs', 1, MAX_TEST_MS);
   if (facts.leader !== null && facts.leader !== facts.members[0])
-    refuse(
+    problems.refuse(
       'variant',
       `cannot begin with ${facts.leader}: round 0 is led by ${facts.members[0] ?? 'the first node'}, each later ` +
         'one by the next node; pin no leader',
     );
-  return { options: { ...options, timeoutMs: resolveTimeout(options, facts, problems) }, problems };
+  return { options: { ...options, timeoutMs: resolveTimeout(options, facts, problems) }, problems: problems.all };
 }
 
 /** With `dataSize`, validity is not claimed: no client has asked for the data that leaders make. */

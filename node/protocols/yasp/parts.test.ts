@@ -3,12 +3,13 @@
 
 import { expect, test } from 'vitest';
 import type { Command, Env, Json } from '../../contract.ts';
+import { pageOf } from '../../kit/pages.ts';
 import { Channel } from './literal/channel.ts';
 import { ConsensusHandler as LiteralConsensus } from './literal/consensus-handler.ts';
 import { messageFrom as literalFrom } from './literal/messages.ts';
 import { DEFAULTS } from './options.ts';
 import { ConsensusHandler } from './safe/consensus-handler.ts';
-import { fits, messageFrom, pageOf } from './safe/messages.ts';
+import { fits, messageFrom } from './safe/messages.ts';
 import type { Entry, Message, Value } from './safe/messages.ts';
 
 const members = ['n1', 'n2', 'n3'];
@@ -16,7 +17,12 @@ const command = (number: number): Command => ({ id: `c${number}:1`, op: { type: 
 const valueAt = (slot: number): Value => ({ slot, epoch: 0, command: command(slot) });
 
 function environment(dataSize: number | null = null, maxMessageBytes = 10_000_000) {
-  const seen = { persisted: [] as Entry[], committed: [] as number[], traced: [] as string[] };
+  const seen = {
+    persisted: [] as Entry[],
+    committed: [] as number[],
+    traced: [] as string[],
+    compacted: [] as Entry[][],
+  };
   const env = {
     self: 'n1',
     members,
@@ -28,6 +34,9 @@ function environment(dataSize: number | null = null, maxMessageBytes = 10_000_00
       seen.committed.push(slot);
     },
     trace: (name: string) => seen.traced.push(name),
+    snapshot: () => ({ state: [...seen.committed], at: { epoch: 0, slot: seen.committed.at(-1) ?? 0 } }),
+    restore: (state: readonly number[]) => seen.committed.splice(0, Infinity, ...state),
+    compact: (entries: Entry[]) => seen.compacted.push(entries),
   } as unknown as Env<Message, Entry, typeof DEFAULTS>;
   return { env, ...seen };
 }
@@ -170,6 +179,45 @@ test('a gather has at most 1,024 values and names the next page, and a history h
   );
   most.commit(0, 50);
   expect(most.history(1, 50)).toHaveLength(32);
+});
+
+test('a compaction forgets the values of the one before it, and not those that an offered state needs', () => {
+  const { subject, compacted } = consensus();
+  const known = () => [...subject.accepted.keys()];
+  const commit = (slot: number) => {
+    subject.accept(0, [valueAt(slot)]);
+    subject.commit(0, slot);
+  };
+  for (const slot of [1, 2]) commit(slot);
+  subject.shorten(Infinity);
+  expect([known(), subject.forgottenTo]).toEqual([[1, 2], 0]);
+  for (const slot of [3, 4]) commit(slot);
+  subject.shorten(1);
+  expect([known(), subject.forgottenTo]).toEqual([[2, 3, 4], 1]);
+  subject.shorten(Infinity);
+  expect(known()).toEqual([2, 3, 4]);
+  commit(5);
+  subject.shorten(Infinity);
+  expect([known(), subject.index.has('c4:1'), subject.index.has('c5:1')]).toEqual([[5], false, true]);
+  expect(compacted.at(-1)).toEqual([
+    { type: 'state', at: { epoch: 0, slot: 5 }, state: [1, 2, 3, 4, 5], round: 0, returns: [] },
+    { type: 'promise', round: 0 },
+  ]);
+});
+
+test('a state brings the round and the lost disks that its sender knew of', () => {
+  const { subject } = consensus();
+  subject.accept(0, [valueAt(1), valueAt(10)]);
+  subject.install({ at: { epoch: 3, slot: 9 }, state: [9], round: 7, returns: [4] });
+  expect([subject.committed, subject.round, [...subject.returns], [...subject.accepted.keys()]]).toEqual([
+    9,
+    7,
+    [4],
+    [10],
+  ]);
+  subject.commit(0, 10);
+  subject.shorten(Infinity);
+  expect([subject.forgottenTo, subject.checkpointAt]).toEqual([9, 10]);
 });
 
 test('the log has lines for data that leaders make, and none for commands of clients', () => {

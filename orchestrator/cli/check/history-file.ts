@@ -1,33 +1,7 @@
-// Reads the file of a history, and refuses one that is no text or too large to be held at once.
+// Reads the file of a history.
 
-import { readFileSync, statSync } from 'node:fs';
-import { LabError, systemCode } from '../../errors.ts';
-import { decodedText } from '../../runners/decoded-text.ts';
-
-/** Node.js holds at most half a GiB of characters in one text. */
-const MAX_BYTES = 400 << 20;
+import { textOfFile } from '../shared/text-file.ts';
 
 /** Throws a LabError 'bad-history'. */
-export function textOfHistory(path: string): string {
-  const refused = (problem: string, remedy: string, cause?: unknown) =>
-    new LabError('bad-history', `${path}: ${problem}`, remedy, cause);
-  let bytes: Buffer;
-  try {
-    const stat = statSync(path);
-    // This comes before opening the file, because opening a pipe waits for a writer.
-    if (!stat.isFile()) throw refused('it is no plain file', 'give a file with a history');
-    if (stat.size > MAX_BYTES)
-      throw refused(
-        `${stat.size} bytes are too many: at most ${MAX_BYTES} are read`,
-        'split it: keys can be checked apart',
-      );
-    bytes = readFileSync(path);
-  } catch (error) {
-    if (error instanceof LabError) throw error;
-    throw refused(`it cannot be read (${systemCode(error)})`, 'give a file with a history', error);
-  }
-  const decoded = decodedText(bytes);
-  if (decoded === null) throw refused('it is no text', 'give a text file');
-  // Some programs end lines with a carriage return alone.
-  return decoded.text.includes('\n') ? decoded.text : decoded.text.replaceAll('\r', '\n');
-}
+export const textOfHistory = (path: string): string =>
+  textOfFile(path, 'bad-history', 'a history', 'split it: keys can be checked apart');

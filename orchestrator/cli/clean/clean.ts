@@ -37,7 +37,7 @@ export async function cleanUp(flags: CleanFlags): Promise<void> {
   const olderThanMs = ageOf(flags);
   const cleaned = [
     // Containers come first, because a process in a paused container cannot end.
-    ...(await cleanDocker(flags.dryRun)),
+    ...(await cleanDocker(flags.dryRun, (line) => toStderr(`${line}\n`))),
     ...(await cleanProcesses(flags.dryRun)),
     ...cleanClusters(flags.dryRun),
     ...staleSocketFolders().map((folder) => removed(folder, flags.dryRun)),
@@ -134,6 +134,16 @@ function cleanClusters(dryRun: boolean): readonly Cleaned[] {
     });
 }
 
+/** Those of `lab run FOLDER` lie one folder deeper. */
+function runsIn(folder: string): readonly string[] {
+  const inner = readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isDirectory());
+  return inner.flatMap(({ name }) => {
+    const place = join(folder, name);
+    if (existsSync(join(place, 'plan.json'))) return [place];
+    return RESULTS.test(name) ? runsIn(place) : [];
+  });
+}
+
 /** The results under `out`, with the folders of their runs. atMs: Unix time at which the results were begun. */
 function resultFolders(
   out: string,
@@ -145,9 +155,7 @@ function resultFolders(
       const [, year, month, day, hour, minute, second] = RESULTS.exec(name) ?? [];
       if (year === undefined) return [];
       const folder = join(out, name);
-      const runs = readdirSync(folder)
-        .map((run) => join(folder, run))
-        .filter((run) => existsSync(join(run, 'plan.json')));
+      const runs = runsIn(folder);
       return runs.length === 0
         ? []
         : [

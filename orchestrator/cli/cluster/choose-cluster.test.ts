@@ -1,12 +1,8 @@
 // When a command asks before it changes a cluster: at a terminal, and only one that nobody meant.
 
 import { afterEach, expect, test, vi } from 'vitest';
-import { findCluster } from '../../runners/live-cluster/find-cluster.ts';
 import { clusterToChange } from './choose-cluster.ts';
-import { confirmed } from './confirm.ts';
 
-vi.mock('../../runners/live-cluster/find-cluster.ts');
-vi.mock('./confirm.ts');
 const STREAMS = [process.stdin, process.stdout, process.stderr];
 const wereTerminals = STREAMS.map((stream) => stream.isTTY);
 const setTerminals = (are: readonly boolean[]) => {
@@ -29,12 +25,13 @@ async function choose({ isMeant = false, json = false, terminals = 3, yes = true
     shown += String(text);
     return true;
   });
-  vi.mocked(findCluster).mockReturnValue({ file: FILE, isMeant });
-  vi.mocked(confirmed).mockImplementation((question) => {
+  const find = () => ({ file: FILE, isMeant });
+  const ask = (question: string) => {
     shown += question;
     return Promise.resolve(yes);
-  });
-  return { taken: (await clusterToChange({ json }, { requested: false })) === FILE, shown };
+  };
+  const taken = await clusterToChange({ json }, { requested: false }, { find, ask });
+  return { taken: taken === FILE, shown };
 }
 
 test('a person is asked before a cluster of another folder changes', async () => {

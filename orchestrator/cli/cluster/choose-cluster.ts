@@ -14,14 +14,18 @@ export function chooseCluster({ cluster, json }: ClusterChoice): ClusterFile {
   return named(findCluster(cluster, process.cwd()), json);
 }
 
-/** null: the user does not want to change it. */
-export async function clusterToChange({ cluster, json }: ClusterChoice, stop: Stop): Promise<ClusterFile | null> {
-  const found = findCluster(cluster, process.cwd());
+/** null: the user does not want to change it. find, ask: as a test replaces them. */
+export async function clusterToChange(
+  { cluster, json }: ClusterChoice,
+  stop: Stop,
+  { find = findCluster, ask = confirmed } = {},
+): Promise<ClusterFile | null> {
+  const found = find(cluster, process.cwd());
   const isSomebodyThere = process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY;
   if (found.isMeant || !isSomebodyThere) return named(found, json);
   const { name } = found.file;
   const question = `the cluster ${name} was started in another folder, ${startFolderOf(found.file)}\nuse it? (y/N) `;
-  return (await confirmed(question, stop)) ? found.file : null;
+  return (await ask(question, stop)) ? found.file : null;
 }
 
 function named({ file, isMeant }: FoundCluster, json: boolean): ClusterFile {

@@ -25,7 +25,7 @@ export const addCluster: AddCommand = (program, { stop, exit }) => {
     .option('--nodes <count>', 'Number of nodes')
     .addOption(repeatable('--set <path=value>', 'Set a value of the experiment'))
     .addOption(repeatable('--plugin <file>', 'Load protocols or faults from a module'))
-    .option('--on <runner>', 'Where to run: local', 'local')
+    .option('--on <runner>', 'Where to run: local or docker', 'local')
     .option('--cluster <name>', 'Name for other commands, if several clusters run', 'default')
     .option(
       '--port <base>',

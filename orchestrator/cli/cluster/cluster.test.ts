@@ -118,7 +118,11 @@ test('another terminal writes, reads, breaks and heals while faults are on; Ctrl
   expect(refused.code).toBe(3);
   expect(refused.stderr).toMatch(/there is no spare that could join[\s\S]*spares: 1/);
 
-  const { leader } = await statusWhere((status) => status.leader !== null);
+  const { leader: first } = await statusWhere((status) => status.leader !== null);
+  expect((await lab('fault', 'transfer-leader', first ?? '')).stderr).toContain('it leads already');
+  const handed = await json<FaultBegun>('fault', 'transfer-leader');
+  const { leader } = await json<ClusterStatus>('status');
+  expect(handed).toMatchObject({ nodes: [first], sides: `${first} -> ${leader}` });
   const crash = await json<FaultBegun>('fault', 'crash', 'leader');
   expect(crash).toMatchObject({ name: 'crash', nodes: [leader], endsAfterMs: null });
   const [other = ''] = ['n1', 'n2', 'n3'].filter((node) => node !== leader);

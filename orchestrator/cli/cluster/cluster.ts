@@ -2,16 +2,20 @@
 // only the user can read tells the commands of other terminals its address and token.
 
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { userspace } from '../../../netem/shell/userspace.ts';
 import { named } from '../../builtins.ts';
 import { EXIT, LabError, systemCode } from '../../errors.ts';
 import { ExperimentDocument } from '../../experiment/document.ts';
 import { NAME } from '../../experiment/schema.ts';
+import type { Runner } from '../../kinds.ts';
 import { createRunners } from '../../runners/all.ts';
 import { openControlServer } from '../../runners/live-cluster/control-server.ts';
-import { LiveCluster } from '../../runners/live-cluster/live-cluster.ts';
+import { type HeldCluster, LiveCluster, type LiveClusterParts } from '../../runners/live-cluster/live-cluster.ts';
+import { ClusterPlanner } from '../../runners/live-cluster/planner.ts';
+import { openLocalCluster } from '../../runners/local/runner.ts';
 import type { Plugins } from '../../runners/plugins/load.ts';
 import { loadPlugins } from '../../runners/plugins/with-sinks.ts';
 import { makeFolder } from '../../runners/results/results-folder.ts';
@@ -32,12 +36,14 @@ export type ClusterFlags = Omit<ChangeFlags, 'rate'> & {
 };
 
 const POLL_MS = 50;
+/** Nodes in containers ask their clients for a token. */
+const TOKEN_FILE = 'token';
 
 /** Returns when `stop` is requested and nothing is left. */
 export async function holdCluster(protocol: string, flags: ClusterFlags, stop: Stop): Promise<number> {
   const name = flags.cluster;
   const plugins = await loadCheckedPlugins(protocol, flags);
-  const document = documentOf(protocol, flags);
+  const planner = new ClusterPlanner(name, documentOf(protocol, flags), plugins.registry, runnerOf(flags, plugins));
   const folder = createFolder(flags.out, name);
   const token = randomBytes(24).toString('hex');
   const startedIn = process.cwd();
@@ -49,19 +55,17 @@ export async function holdCluster(protocol: string, flags: ClusterFlags, stop: S
     throw error;
   }
   try {
-    const cluster = await LiveCluster.open({
-      name,
-      document,
-      plugins,
-      folder,
-      portBase: flags.port ?? null,
-      say: (line) => toStderr(`${line}\n`),
-    });
-    const server = await openControlServer(cluster, token);
+    const lost = new AbortController();
+    const setup = { folder, plugins: plugins.files, token: randomBytes(24).toString('hex') };
+    const cluster = await openCluster(planner, setup, flags, (error) => lost.abort(error));
+    const server = await openControlServer(cluster, planner, token);
     try {
       publishCluster({ ...file, url: server.url });
-      announce(cluster, flags);
-      while (!stop.requested) await sleep(POLL_MS);
+      announce(cluster, flags, folder);
+      while (!stop.requested) {
+        lost.signal.throwIfAborted();
+        await sleep(POLL_MS);
+      }
     } finally {
       server.close();
       await cluster.close();
@@ -73,7 +77,28 @@ export async function holdCluster(protocol: string, flags: ClusterFlags, stop: S
   return EXIT.ok;
 }
 
-async function loadCheckedPlugins(protocol: string, { cluster, plugin, on }: ClusterFlags): Promise<Plugins> {
+async function openCluster(
+  planner: ClusterPlanner,
+  setup: LiveClusterParts['setup'],
+  { cluster: name, on, port }: ClusterFlags,
+  lost: (error: LabError) => void,
+): Promise<HeldCluster> {
+  // A mistake shows here, before anything starts.
+  const plan = planner.cluster();
+  const parts = { name, setup, say: (line: string) => toStderr(`${line}\n`) };
+  if (on === 'local')
+    return LiveCluster.open({
+      ...parts,
+      plan,
+      shaper: userspace,
+      open: (whole) => openLocalCluster(plan, whole, port ?? null),
+    });
+  writeFileSync(join(setup.folder, TOKEN_FILE), setup.token, { mode: 0o600 });
+  const { openAgentCluster } = await import('../../runners/agent/cluster.ts');
+  return openAgentCluster({ ...parts, planner, portBase: port ?? null, lost });
+}
+
+async function loadCheckedPlugins(protocol: string, { cluster, plugin }: ClusterFlags): Promise<Plugins> {
   if (!NAME.test(cluster))
     throw new LabError(
       'bad-command-line',
@@ -83,13 +108,18 @@ async function loadCheckedPlugins(protocol: string, { cluster, plugin, on }: Clu
   const plugins = await loadPlugins(plugin);
   const { protocols, systems = [] } = plugins.registry;
   if (!isSystemPath(protocol)) named([...protocols, ...systems], protocol, 'protocol or system');
-  if (named(createRunners(null, plugins), on, 'runner').name !== 'local')
+  return plugins;
+}
+
+function runnerOf({ on }: ClusterFlags, plugins: Plugins): Runner {
+  const runner = named(createRunners(null, plugins), on, 'runner');
+  if (on !== 'local' && on !== 'docker')
     throw new LabError(
       'not-supported',
       `the runner ${on} holds no cluster`,
-      'a cluster to play with runs with --on local',
+      'a cluster to play with runs with --on local or docker',
     );
-  return plugins;
+  return runner;
 }
 
 function documentOf(protocol: string, flags: ClusterFlags): ExperimentDocument {
@@ -112,7 +142,9 @@ function createFolder(out: string, name: string): string {
   }
 }
 
-function announce({ plan }: LiveCluster, { json, cluster }: ClusterFlags): void {
+function announce({ plan }: HeldCluster, { json, cluster, on }: ClusterFlags, folder: string): void {
+  if (on === 'docker' && plan.system === undefined)
+    toStderr(`the addresses that lab status shows take the bearer token in ${join(folder, TOKEN_FILE)}\n`);
   const { label: protocol, network } = plan;
   if (json) {
     const nodes = plan.nodes.map(({ id, region }) => ({ id, region }));

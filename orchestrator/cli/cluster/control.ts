@@ -3,8 +3,8 @@
 
 import type { KeyOperation } from '../../../node/contract.ts';
 import { EXIT } from '../../errors.ts';
+import { faultInWords } from '../../format/fault-words.ts';
 import { plainTable } from '../../format/plain-table.ts';
-import { faultInWords } from '../../runners/faults/active-faults.ts';
 import { askCluster } from '../../runners/live-cluster/control-client.ts';
 import type { ClusterStatus, FaultBegun, Healed, Submitted } from '../../runners/live-cluster/control-protocol.ts';
 import type { Stop } from '../shared/flags.ts';

@@ -4,7 +4,8 @@ import { expect, test } from 'vitest';
 import { runLab } from '../../../test/lab-in-process.ts';
 
 test('a scene whose nodes are too few for the options is left out, and the others run with them', async () => {
-  const argv = ['conform', 'paxos', '--set', 'q1=4', '--set', 'q2=2', '--seeds', '1', '--json'];
+  // This seed draws more new members than these quorums allow.
+  const argv = ['conform', 'paxos', '--set', 'q1=4', '--set', 'q2=2', '--seed', '12', '--json'];
   const { code, stdout } = await runLab('.', argv);
   expect(code).toBe(0);
   const { rows } = JSON.parse(stdout) as { readonly rows: readonly { readonly leftOut?: string }[] };

@@ -3,11 +3,11 @@
 import { existsSync } from 'node:fs';
 import { EXIT } from '../../errors.ts';
 import { wrapped } from '../../format/text.ts';
-import { connectDocker } from '../../runners/docker/engine.ts';
 import { findCompose } from '../../runners/services/compose.ts';
 import type { Examined } from '../json-documents.ts';
 import { printJson } from '../shared/output.ts';
 import { terminalColumns, toStdout } from '../shared/terminal.ts';
+import { examineDocker, otherContexts } from './docker.ts';
 import { type Finding, findingOf, ok } from './finding.ts';
 import {
   examineCores,
@@ -32,16 +32,6 @@ const BROWSERS = [
   '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome',
 ];
 
-async function examineDocker(): Promise<Finding> {
-  try {
-    const engine = await connectDocker();
-    const { version, rootless, cgroup } = await engine.describe();
-    return ok(`server ${version}${rootless ? ', rootless' : ''}, cgroup ${cgroup}, at ${engine.url}`);
-  } catch (error) {
-    return findingOf(error);
-  }
-}
-
 async function examineCompose(): Promise<Finding> {
   try {
     return ok(`version ${(await findCompose()).version}`);
@@ -61,7 +51,7 @@ function examineBrowser(): Finding {
     : ok(path);
 }
 
-const LOOKS: readonly Look[] = [
+const looks = (): readonly Look[] => [
   { name: 'Node.js', neededFor: 'everything', look: examineNode },
   { name: 'cores', neededFor: 'figures of real processes', look: examineCores },
   { name: 'timers', neededFor: 'figures of real processes', look: examineTimers },
@@ -72,7 +62,12 @@ const LOOKS: readonly Look[] = [
   { name: 'namespaces', neededFor: '--on netns', look: examineNamespaces },
   { name: 'netem', neededFor: '--on netns, links shaped by the kernel', look: examineNetem },
   { name: 'virtual time', neededFor: '--on netns --virtual-time', look: examineVirtualTime },
-  { name: 'Docker', neededFor: '--on docker', look: examineDocker },
+  { name: 'Docker', neededFor: '--on docker', look: () => examineDocker() },
+  ...otherContexts().map((name) => ({
+    name: `context ${name}`,
+    neededFor: '--on docker there',
+    look: () => examineDocker(name),
+  })),
   { name: 'Docker Compose', neededFor: 'lab up', look: examineCompose },
   { name: 'Chromium', neededFor: "the report page's own tests", look: examineBrowser },
 ];
@@ -80,7 +75,7 @@ const LOOKS: readonly Look[] = [
 /** One after the other, so that no measurement disturbs another. */
 async function examine(out: string): Promise<readonly Examined[]> {
   const examined: Examined[] = [];
-  for (const { name, neededFor, look } of LOOKS) examined.push({ name, neededFor, ...(await look(out)) });
+  for (const { name, neededFor, look } of looks()) examined.push({ name, neededFor, ...(await look(out)) });
   return examined;
 }
 

@@ -39,6 +39,7 @@ export const addExplore: AddCommand = (program, { stop, exit }) => {
       wholeNumber(256, 60_000),
       60_000,
     )
+    .option('--compact-after <entries>', 'Compact a log after so many entries; 0: never', wholeNumber(0, 1_000_000), 0)
     .option('--disks <file>', 'JSON file of what is on the disks at first: {"n1": [entries]}')
     .optionsGroup('What may happen:')
     .option('--commands <count>', 'Commands of clients, each to any node', wholeNumber(0, MOST.commands), 1)
@@ -53,6 +54,7 @@ export const addExplore: AddCommand = (program, { stop, exit }) => {
     .option('--clock <duration>', 'How far clocks may run, for protocols that set alarms', '3s')
     .option('--slow-disks <count>', 'Times that a disk lags behind its node', budget, 0)
     .option('--duplicates', 'Let messages arrive more than once', false)
+    .option('--together <messages>', 'Most messages that a node handles in one turn', wholeNumber(1, MOST.together), 2)
     .addOption(repeatable('--at-once <message>', 'Deliver messages of this name in the step that sends them'))
     .optionsGroup('Limits:')
     .option('--depth <steps>', 'Longest sequence of steps', wholeNumber(1, 10_000), 14)

@@ -36,9 +36,11 @@ export type ExploreFlags = {
   readonly clock: string;
   readonly slowDisks: number;
   readonly duplicates: boolean;
+  readonly together: number;
   readonly atOnce: readonly string[];
   readonly depth: number;
   readonly messageBytes: number;
+  readonly compactAfter: number;
   readonly disks?: string;
   readonly maxStates: number;
   readonly maxMemory: number;
@@ -171,6 +173,8 @@ function boundsOf(flags: ExploreFlags): string {
     `clocks to ${flags.clock}`,
     `${flags.slowDisks} slow disks`,
     flags.duplicates ? 'messages may come again' : 'each message comes once at most',
+    ...(flags.together > 1 ? [`up to ${flags.together} messages in one turn`] : []),
+    ...(flags.compactAfter > 0 ? [`logs compacted after ${flags.compactAfter} entries`] : []),
     ...(flags.atOnce.length > 0 ? [`${flags.atOnce.join(' and ')} at once`] : []),
     `${flags.depth} steps`,
   ];
@@ -186,7 +190,9 @@ function inThousands(value: number): string {
 }
 
 function requestOf(flags: ExploreFlags, protocol: string): FoundFile {
-  const { nodes, leader, commands, crashes, wipes, timers, clock, slowDisks, duplicates, atOnce, messageBytes } = flags;
+  const { nodes, leader, commands, crashes, wipes, timers, clock, messageBytes, compactAfter } = flags;
+  const { slowDisks, duplicates, together, atOnce } = flags;
+  const clockMs = durationOf('--clock', clock);
   if (2 * wipes >= nodes && wipes > 0)
     throw new LabError(
       'bad-command-line',
@@ -201,7 +207,8 @@ function requestOf(flags: ExploreFlags, protocol: string): FoundFile {
     nodes,
     leader: leader ?? null,
     maxMessageBytes: messageBytes,
-    bounds: { commands, crashes, wipes, timers, clockMs: durationOf('--clock', clock), slowDisks, duplicates, atOnce },
+    compactAfter,
+    bounds: { commands, crashes, wipes, timers, clockMs, slowDisks, duplicates, together, atOnce },
     disks: flags.disks === undefined ? {} : disksFrom(flags.disks),
     found: [],
   };

@@ -1,5 +1,6 @@
 // The protocols and options that the flags of `lab hunt` name.
 
+import { parse } from 'yaml';
 import type { Json } from '../../../node/contract.ts';
 import { mergeOptions } from '../../../node/options.ts';
 import { named, type Registry } from '../../builtins.ts';
@@ -15,7 +16,7 @@ export function protocolsIn(text: string, { protocols }: Registry): readonly str
   return text.split(',').map((name) => named(protocols, name.trim(), 'protocol').name);
 }
 
-/** A value is JSON if it can be, and else a text. */
+/** A value is JSON if it can be, a list or a mapping as YAML has them, and else a text. */
 export function optionsOf(sets: readonly string[]): Options {
   return Object.fromEntries(
     sets.map((set): [string, Json] => {
@@ -28,7 +29,7 @@ export function optionsOf(sets: readonly string[]): Options {
         );
       const text = set.slice(equals + 1);
       try {
-        return [set.slice(0, equals), JSON.parse(text) as Json];
+        return [set.slice(0, equals), (/^[[{]/.test(text) ? parse(text) : JSON.parse(text)) as Json];
       } catch {
         return [set.slice(0, equals), text];
       }

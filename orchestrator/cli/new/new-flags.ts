@@ -11,16 +11,17 @@ const END = helpEnd([
   'lab new system my-server',
   'lab new workload my-load',
   'lab new protocol mine',
+  'lab new paper my-artifact',
 ]);
 
 export const addNew: AddCommand = (program) => {
   program
     .command('new')
-    .summary('Create an experiment, system, workload or protocol to start from')
-    .description('Create an experiment, system, workload or protocol that works as it is, to start from.')
-    .argument('<kind>', 'experiment, system, workload or protocol')
+    .summary('Create an experiment, system, workload, protocol or paper')
+    .description('Create an experiment, system, workload, protocol or paper that works as it is, to start from.')
+    .argument('<kind>', 'experiment, system, workload, protocol or paper')
     .argument('<name>', 'Up to 40 of a-z, 0-9 and -')
-    .option('--out <file>', 'File to write')
+    .option('--out <file>', 'File to write, or folder of a paper')
     .addOption(jsonFlag())
     .addHelpText('after', END)
     .action(async (kind: string, name: string, flags: NewFlags) => {

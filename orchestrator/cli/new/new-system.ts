@@ -17,7 +17,7 @@ export const system: Template = {
   summary: 'a server of your own, and the file by which the lab runs it',
   path: (name) => `${name}.yaml`,
   text: (name) => textOf('.yaml', name),
-  beside: (name, path) => ({ path: join(dirname(path), `${name}.mjs`), text: textOf('.mjs', name) }),
+  beside: (name, path) => [{ path: join(dirname(path), `${name}.mjs`), text: textOf('.mjs', name) }],
   next: (_name, path) => {
     const given = path.startsWith('/') ? path : `./${path}`;
     return [

@@ -6,12 +6,13 @@ import { LabError } from '../../errors.ts';
 import { NAME } from '../../experiment/schema.ts';
 import { didYouMean } from '../../format/suggest.ts';
 import { experiment } from './new-experiment.ts';
+import { paper } from './new-paper.ts';
 import { protocol } from './new-protocol.ts';
 import { system } from './new-system.ts';
 import { workload } from './new-workload.ts';
 import type { Template } from './template.ts';
 
-const TEMPLATES: readonly Template[] = [experiment, system, workload, protocol];
+const TEMPLATES: readonly Template[] = [experiment, system, workload, protocol, paper];
 
 /** out: the file to write; undefined: the usual place for this kind. */
 export function createFile(
@@ -32,15 +33,15 @@ export function createFile(
   if (!NAME.test(name))
     throw new LabError('bad-command-line', `${JSON.stringify(name)} is not a name`, 'use up to 40 of a-z, 0-9 and -');
   const path = out ?? template.path(name);
-  const files = [{ path, text: template.text(name) }, ...(template.beside ? [template.beside(name, path)] : [])];
-  for (const file of files) write(file.path, file.text);
+  if (template.text !== undefined) write(path, template.text(name));
+  for (const file of template.beside?.(name, path) ?? []) write(file.path, file.text);
   return { path, next: template.next(name, path) };
 }
 
 function write(path: string, text: string): void {
   try {
     mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, text, { flag: 'wx' });
+    writeFileSync(path, text, { flag: 'wx', mode: text.startsWith('#!') ? 0o777 : 0o666 });
   } catch (cause) {
     const { code } = cause as NodeJS.ErrnoException;
     if (code === 'EEXIST' && existsSync(path))

@@ -5,9 +5,10 @@ export interface Template {
   readonly summary: string;
   /** Where the file is written without --out, relative to the working folder. */
   path(name: string): string;
-  text(name: string): string;
-  /** Another file that this one needs. */
-  beside?(name: string, path: string): { readonly path: string; readonly text: string };
+  /** Absent: the path is a folder. */
+  text?(name: string): string;
+  /** Other files that belong to it. */
+  beside?(name: string, path: string): readonly { readonly path: string; readonly text: string }[];
   /** Commands to type next. path: of the file that was written. */
   next(name: string, path: string): readonly string[];
 }

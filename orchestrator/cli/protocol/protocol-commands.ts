@@ -2,6 +2,7 @@
 // clusters.
 
 import type { ProtocolCommand } from '../../kinds.ts';
+import { ccfCommand } from './ccf/ccf-command.ts';
 import { yaspCommand } from './yasp/yasp-command.ts';
 
-export const COMMANDS: readonly ProtocolCommand[] = [yaspCommand];
+export const COMMANDS: readonly ProtocolCommand[] = [ccfCommand, yaspCommand];

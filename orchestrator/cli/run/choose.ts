@@ -1,13 +1,14 @@
 // What the flags of `lab run` choose: runners, and for each of them a shaper that works on this machine.
 
 import { tc } from '../../../netem/shell/tc.ts';
-import { named } from '../../builtins.ts';
+import { named, type Registry } from '../../builtins.ts';
 import { LabError } from '../../errors.ts';
-import type { Runner } from '../../kinds.ts';
+import type { Runner, Sink } from '../../kinds.ts';
 import { createRunners } from '../../runners/all.ts';
 import type { TcAccessName } from '../../runners/docker/tc-access.ts';
 import type { Plugins } from '../../runners/plugins/load.ts';
 import { AUTO } from '../../runners/run/shaper-choice.ts';
+import { files } from '../../runners/sinks/files.ts';
 import { ATTACHED } from '../../systems/spec.ts';
 import { toStderr } from '../shared/terminal.ts';
 
@@ -52,4 +53,10 @@ export async function chosenShapers(
     chosen.push(choice === undefined ? {} : { shaper: choice.shaper });
   }
   return chosen;
+}
+
+/** Without `files`, which every run writes in any case. */
+export function chosenSinks({ sink }: { readonly sink: readonly string[] }, registry: Registry): readonly Sink[] {
+  const chosen = new Set(sink.map((name) => named(registry.sinks, name, 'sink')));
+  return [...chosen].filter(({ name }) => name !== files.name);
 }

@@ -36,13 +36,19 @@ export function readExperiment(targets: readonly string[], flags: ExperimentFlag
     return changedExperiment(ExperimentDocument.parse(text, 'command line'), flags, registry);
   }
   const [file, document] = experiment;
-  if (targets.length > 1)
+  const others = targets.filter((target) => target !== file);
+  if (documents.size > 1)
     throw new LabError(
       'bad-command-line',
-      `${file} cannot be run together with ${targets.filter((target) => target !== file).join(', ')}`,
-      'give one experiment file, or names of protocols and systems',
+      `${file} cannot be run together with ${others.join(', ')}`,
+      'give one experiment file, or a folder of them, and names of protocols to run in place of its own',
     );
-  return changedExperiment(document, flags, registry);
+  for (const name of others) checkName(name, registry);
+  return changedExperiment(
+    others.length === 0 ? document : document.with(['protocols'], others, others.join(' ')),
+    flags,
+    registry,
+  );
 }
 
 function changedExperiment(given: ExperimentDocument, flags: ExperimentFlags, registry: Registry): Experiment {
@@ -65,6 +71,11 @@ function nearExperiment(file: string): string | null {
   const near = [file, join('experiments', file)].map(nearPath);
   const found = near.find((path) => path !== null && path !== file && /\.ya?ml$/.test(path));
   return found === undefined ? null : `did you mean ${found}?`;
+}
+
+/** A folder of experiments, unless a protocol or system has that name. */
+export function isFolder(target: string, registry: Registry): boolean {
+  return isFile(target, registry) && statSync(target, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 
 /** Also true for a folder that is not named like one of them: reading it gives the better error. */

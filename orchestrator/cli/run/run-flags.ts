@@ -11,6 +11,7 @@ const [first = '', second = first] = PROTOCOL_NAMES;
 const END = helpEnd(
   [
     'lab run experiments/crash-leader.yaml --on sim,local',
+    `lab run experiments/strict ${first}`,
     `lab run ${first} ${second} --wan aws-5 --fault crash:leader@10s,for=5s`,
     `lab run ${first} --set load.keys=2 --repeat 5 --json`,
   ],
@@ -27,8 +28,14 @@ export const addRun: AddCommand = (program, { stop, exit }) => {
   program
     .command('run')
     .summary('Run an experiment')
-    .description('Run an experiment file, or protocols and systems with the options below.')
-    .argument('<file|name...>', 'An experiment file, or names of protocols and systems (see lab list)')
+    .description(
+      'Run an experiment file, all files of a folder, or protocols and systems with the options below. Names after a ' +
+        'file or folder run in place of its own protocols.',
+    )
+    .argument(
+      '<file|name...>',
+      'An experiment file or a folder of them, or names of protocols and systems (see lab list)',
+    )
     .optionsGroup('Experiment:')
     .option('--wan <network>', 'Network profile or matrix file (see lab wan)')
     .option('--nodes <count>', 'Number of nodes')

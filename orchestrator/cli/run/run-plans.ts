@@ -6,11 +6,14 @@ import { named, type Registry, subjectOf } from '../../builtins.ts';
 import { judge } from '../../judge.ts';
 import type { Plan, Runner, Sink, Summary } from '../../kinds.ts';
 import type { RunRecord } from '../../report/record/run-record.ts';
+import { keepHeapSmall } from '../../runners/heap.ts';
 import type { Environment } from '../../runners/results/environment.ts';
 import { runInFolder } from '../../runners/results/results-folder.ts';
 import { StartUpWatch, wordsOfStartUp } from '../../runners/run/start-up.ts';
 import { openSinks, type View } from '../../runners/sinks/open.ts';
+import { withSwap } from '../../runners/swap-file.ts';
 import { softwareOf } from '../../runners/systems/software.ts';
+import type { Swap } from '../../spool/spool.ts';
 import type { Stop } from '../shared/flags.ts';
 import { tellNow } from '../shared/notice.ts';
 import { saveFile } from '../shared/output.ts';
@@ -28,6 +31,8 @@ export type RunSetting = {
   readonly environment: Environment;
   readonly stop: Stop;
   readonly json: boolean;
+  /** The experiment, where several run: progress names it, and is told only of long runs. */
+  readonly partOf?: string;
 };
 /** The runs that have ended, in order. */
 export type Finished = {
@@ -43,15 +48,20 @@ export async function runPlans(
   setting: RunSetting,
   finished: Finished = { summaries: [], records: [], views: [] },
 ): Promise<Finished> {
+  keepHeapSmall();
   const isRepeated = (label: string) => plans.filter((plan) => plan.label === label).length > 1;
+  const before = setting.partOf === undefined ? '' : `${setting.partOf}: `;
   const steps = plans.map((plan) => ({
-    title: `${runner.name} ${plan.label}${isRepeated(plan.label) ? ` (repetition ${plan.repetition})` : ''}`,
+    title: `${before}${runner.name} ${plan.label}${isRepeated(plan.label) ? ` (repetition ${plan.repetition})` : ''}`,
     run: async (report: Report) => {
       if (setting.stop.requested) return;
-      await runInFolder(runFolder(setting.results, plan), () => runPlan(plan, runner, setting, finished, report));
+      const folder = runFolder(setting.results, plan);
+      await runInFolder(folder, () =>
+        withSwap((swap) => runPlan(plan, runner, setting, finished, report, swap), folder),
+      );
     },
   }));
-  await showProgress(steps, process.stdout.isTTY && !setting.json);
+  await showProgress(steps, process.stdout.isTTY && !setting.json, setting.partOf !== undefined);
   return finished;
 }
 
@@ -62,6 +72,7 @@ async function runPlan(
   { results, registry, sinks, environment, stop }: RunSetting,
   finished: Finished,
   progress: Report,
+  swap: Swap,
 ): Promise<void> {
   const folder = runFolder(results, plan);
   mkdirSync(folder);
@@ -83,8 +94,9 @@ async function runPlan(
     protocol: subjectOf(plan, registry),
     workload: named(registry.workloads, plan.load.workload, 'workload'),
     checks: registry.checks,
+    swap,
   });
-  const recorder = recorderOf(plan, registry.protocols);
+  const recorder = recorderOf(plan, registry.protocols, swap);
   let isWhole = false;
   try {
     await runner.run(plan, {
@@ -92,6 +104,7 @@ async function runPlan(
       stop,
       progress,
       began,
+      ranOn: (machine) => note({ ...machine, byAgent: true }),
       reached: (phase) => watch.reached(phase, processUptimeMs()),
       ...(sink.live === undefined ? {} : { live: sink.live }),
       emit: (event) => {

@@ -2,18 +2,14 @@
 // runner are printed before the next one begins.
 
 import { existsSync } from 'node:fs';
-import { basename, join } from 'node:path';
-import { named, type Registry } from '../../builtins.ts';
+import { join } from 'node:path';
 import { EXIT, LabError } from '../../errors.ts';
 import type { Experiment } from '../../experiment/experiment.ts';
 import { exitCodeOf } from '../../judge.ts';
-import type { Plan, Runner, Sink, Summary } from '../../kinds.ts';
-import { summarizeExperiment } from '../../report/experiment-summary.ts';
+import type { Plan, Runner } from '../../kinds.ts';
 import { loadPlugins } from '../../runners/plugins/with-sinks.ts';
 import { readEnvironment } from '../../runners/results/environment.ts';
-import { EXPERIMENT_FILE } from '../../runners/results/read-run.ts';
 import { createResultsFolder } from '../../runners/results/results-folder.ts';
-import { files } from '../../runners/sinks/files.ts';
 import { comparedBy, linesOf } from '../../runners/sinks/open.ts';
 import { checkSystems } from '../../runners/systems/software.ts';
 import { isVirtualTime, runInVirtualTime } from '../../runners/virtual-time.ts';
@@ -24,12 +20,14 @@ import { openPage, PAGE, writePage } from '../shared/report-page.ts';
 import { TablePrinter, textBelow } from '../shared/results-text.ts';
 import { toStderr, toStdout } from '../shared/terminal.ts';
 import { attachedFlags } from './attach.ts';
-import { chosenRunners, chosenShapers } from './choose.ts';
+import { chosenRunners, chosenShapers, chosenSinks } from './choose.ts';
 import type { ChosenFlags, RunFlags } from './flag-types.ts';
 import { planOn } from './plans.ts';
-import { readExperiment } from './read-experiment.ts';
-import { type Finished, runFolder, runPlans, type RunSetting, writeJson } from './run-plans.ts';
+import { isFolder, readExperiment } from './read-experiment.ts';
+import { type Finished, runPlans, type RunSetting } from './run-plans.ts';
+import { runSet } from './run-set.ts';
 import { hasSystems, needsKernel, runnerForSystems } from './runner-for-systems.ts';
+import { saveExperiment } from './save-experiment.ts';
 import { runSearch, searchFor } from './search.ts';
 
 /** The only runner whose processes wait for nothing outside their kernel. */
@@ -39,6 +37,11 @@ const IN_VIRTUAL_TIME = 'netns';
 export async function runExperiment(targets: readonly string[], given: RunFlags, stop: Stop): Promise<number> {
   const plugins = await loadPlugins(given.plugin);
   const { registry } = plugins;
+  const folder = targets.find((target) => isFolder(target, registry));
+  if (folder !== undefined) {
+    const names = targets.filter((target) => target !== folder);
+    return runSet({ folder, names, plugins, given, stop });
+  }
   const asked = readExperiment(targets, given, registry);
   const flags = given.attach ? attachedFlags(asked, given) : await withRunner(given, asked);
   const experiment = given.attach ? readExperiment(targets, flags, registry) : asked;
@@ -123,13 +126,6 @@ function keepFinished(name: string, results: string, { summaries, records }: Fin
   toStderr(`results: ${results}\n`);
 }
 
-function saveExperiment(name: string, results: string, summaries: readonly Summary[]) {
-  const runs = new Map(summaries.map((summary) => [basename(runFolder(results, summary.plan)), summary]));
-  const together = summarizeExperiment(name, runs);
-  writeJson(join(results, EXPERIMENT_FILE), together);
-  return together;
-}
-
 function printResults(
   name: string,
   results: string,
@@ -167,10 +163,4 @@ function startInVirtualTime({ on, open, out }: ChosenFlags, stop: Stop): Promise
       'afterwards: lab report results/<folder> --open',
     );
   return runInVirtualTime(process.argv.slice(2), out, stop);
-}
-
-/** Without `files`, which every run writes in any case. */
-function chosenSinks(flags: RunFlags, registry: Registry): readonly Sink[] {
-  const chosen = new Set(flags.sink.map((name) => named(registry.sinks, name, 'sink')));
-  return [...chosen].filter(({ name }) => name !== files.name);
 }

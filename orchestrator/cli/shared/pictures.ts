@@ -16,9 +16,10 @@ const PROBE =
   '<svg xmlns="http://www.w3.org/2000/svg" width="20" height="20"><text x="2" y="16" font-size="14" ' +
   'font-family="sans-serif">M</text></svg>';
 
-/** load: imports a module by its name. */
+/** load: imports a module by its name. font: the only file to take letters from; absent: those of the machine. */
 export async function openRasterizer(
   load: (name: string) => Promise<unknown> = (name) => import(name),
+  font?: string,
 ): Promise<Rasterizer> {
   const { Resvg } = (await load(MODULE).catch((cause: unknown) => {
     throw new LabError(
@@ -31,7 +32,10 @@ export async function openRasterizer(
   const rasterized = (svg: string, widthPx: number) =>
     new Resvg(svg, {
       fitTo: { mode: 'width', value: widthPx },
-      font: { loadSystemFonts: true, defaultFontFamily: 'DejaVu Sans' },
+      font:
+        font === undefined
+          ? { loadSystemFonts: true, defaultFontFamily: 'DejaVu Sans' }
+          : { loadSystemFonts: false, fontFiles: [font] },
     }).render();
   // Where the machine has no fonts, the module silently draws no text.
   if (rasterized(PROBE, 20).pixels.every((byte) => byte === 0))
@@ -43,18 +47,13 @@ export async function openRasterizer(
   return (svg, widthPx) => rasterized(svg, widthPx * DENSITY).asPng();
 }
 
-/**
- * Returns the paths in the order of the charts. A file is named after the data of its chart, with a number if the
- * name is taken.
- */
+/** Returns the paths in the order of the charts. A file is named after the data of its chart. */
 export async function writePictures(charts: readonly Chart[], { png, svg }: PictureFlags): Promise<readonly string[]> {
   const rasterize = png === undefined ? null : await openRasterizer();
-  const taken = new Map<string, number>();
+  const fileOf = fileNames();
   return charts.flatMap((chart) => {
     const { name, svg: drawing, widthPx } = pictureOf(chart, 'light');
-    const count = (taken.get(name) ?? 0) + 1;
-    taken.set(name, count);
-    const file = `${name.replaceAll(/[^\w.@=,+-]/g, '_')}${count > 1 ? `-${count}` : ''}`;
+    const file = fileOf(name);
     return [
       ...(svg === undefined ? [] : [save(svg, `${file}.svg`, pictureOf(chart, 'both').svg)]),
       ...(png === undefined || rasterize === null ? [] : [save(png, `${file}.png`, rasterize(drawing, widthPx))]),
@@ -62,7 +61,18 @@ export async function writePictures(charts: readonly Chart[], { png, svg }: Pict
   });
 }
 
-function save(folder: string, name: string, content: string | Uint8Array): string {
+/** Makes names safe for files, with a number where one is taken. */
+export function fileNames(): (name: string) => string {
+  const taken = new Map<string, number>();
+  return (name) => {
+    const safe = name.replaceAll(/[^\w.@=,+-]/g, '_');
+    const count = (taken.get(safe) ?? 0) + 1;
+    taken.set(safe, count);
+    return count > 1 ? `${safe}-${count}` : safe;
+  };
+}
+
+export function save(folder: string, name: string, content: string | Uint8Array): string {
   const path = join(folder, name);
   try {
     mkdirSync(folder, { recursive: true });

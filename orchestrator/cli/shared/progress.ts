@@ -11,9 +11,10 @@ export type Step = { readonly title: string; readonly run: (report: Report) => P
 
 const LINE_EACH_MS = 10_000;
 
-export async function showProgress(steps: readonly Step[], live: boolean): Promise<void> {
+/** brief: a step that ends within seconds prints no line. */
+export async function showProgress(steps: readonly Step[], live: boolean, brief = false): Promise<void> {
   if (live) await showLive(steps);
-  else for (const step of steps) await step.run(printLines(step.title));
+  else for (const step of steps) await step.run(printLines(step.title, brief));
 }
 
 function percent(share: number): string {
@@ -44,12 +45,12 @@ async function showLive(steps: readonly Step[]): Promise<void> {
 }
 
 /** Prints a line when a phase begins, which is named before the colon, and then now and then. */
-function printLines(title: string): Report {
+function printLines(title: string, brief: boolean): Report {
   let lastMs = performance.now();
   let lastPhase = '';
   return (text, share) => {
     const [phase = ''] = text.split(':');
-    if (phase === lastPhase && performance.now() - lastMs < LINE_EACH_MS) return;
+    if ((brief || phase === lastPhase) && performance.now() - lastMs < LINE_EACH_MS) return;
     [lastMs, lastPhase] = [performance.now(), phase];
     toStderr(`${title} … ${percent(share)} (${text})\n`);
   };

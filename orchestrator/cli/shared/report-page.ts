@@ -11,23 +11,27 @@ import { renderPage } from '../../report/page/run-page.ts';
 import { RunRecorder, type RunRecord } from '../../report/record/run-record.ts';
 import { readWholeRun } from '../../runners/results/manifest.ts';
 import { readRunEvents } from '../../runners/results/read-run.ts';
+import { withSwap } from '../../runners/swap-file.ts';
+import type { Swap } from '../../spool/spool.ts';
 import { saveFile } from './output.ts';
 import { toStderr } from './terminal.ts';
 
 export const PAGE = 'report.html';
 
 /** A protocol of a plug-in that is not loaded has no closed form on the page. */
-export function recorderOf(plan: Plan, protocols: readonly AnyProtocol[]): RunRecorder {
+export function recorderOf(plan: Plan, protocols: readonly AnyProtocol[], swap?: Swap): RunRecorder {
   const isKnown = plan.system !== undefined || protocols.some(({ name }) => name === plan.protocol);
-  return new RunRecorder(plan, isKnown ? subjectOf(plan, { protocols }) : null);
+  return new RunRecorder(plan, isKnown ? subjectOf(plan, { protocols }) : null, swap);
 }
 
 /** Rejects with a LabError when the run was changed after it ended. */
 export async function readRecord(folder: string, protocols: readonly AnyProtocol[]): Promise<RunRecord> {
   const { plan, summary, environment } = await readWholeRun(folder);
-  const recorder = recorderOf(plan, protocols);
-  await readRunEvents(folder, (event) => recorder.observe(event), recorder.unread);
-  return recorder.finish(summary, environment);
+  return withSwap(async (swap) => {
+    const recorder = recorderOf(plan, protocols, swap);
+    await readRunEvents(folder, (event) => recorder.observe(event), recorder.unread);
+    return recorder.finish(summary, environment);
+  });
 }
 
 /** Returns the path. */

@@ -4,6 +4,7 @@
 import { wrapped } from '../../format/text.ts';
 import type { Plan, Summary } from '../../kinds.ts';
 import { renderAgreement } from '../../report/agreement/agreement.ts';
+import { renderPhases } from '../../report/phases.ts';
 import { renderDetails, renderPredictions } from '../../report/terminal/run-details.ts';
 import { renderNotes } from '../../report/terminal/run-notes.ts';
 import { sentencesOf } from '../../report/terminal/run-sentences.ts';
@@ -31,6 +32,7 @@ export function textBelow(summaries: readonly Summary[], details: boolean): stri
   const width = terminalColumns();
   const sentences = sentencesOf(summaries).map((sentence) => wrapped(sentence, width, 2));
   return [
+    renderPhases(summaries),
     sentences.join('\n'),
     renderNotes(summaries, width),
     renderPredictions(summaries),

@@ -5,10 +5,22 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import { EXIT, LabError } from '../../errors.ts';
+import { shellWord } from '../../format/shell.ts';
+import { isRemote } from '../../runners/docker/endpoint.ts';
 import { connectDocker, type Engine } from '../../runners/docker/engine.ts';
+import { NO_SOURCE } from '../../runners/docker/failure.ts';
 import { ensureNodeImage } from '../../runners/docker/image.ts';
+import { openTunnel } from '../../runners/docker/ssh-tunnel.ts';
 import { CLUSTER_NODES, clusterFile } from '../../runners/services/cluster-file.ts';
 import { type Compose, findCompose } from '../../runners/services/compose.ts';
+import {
+  endForwarder,
+  filesVolume,
+  type Group,
+  GROUPS,
+  sendFiles,
+  startForwarder,
+} from '../../runners/services/far-services.ts';
 import {
   CLUSTER_TOKEN,
   forgetServices,
@@ -32,10 +44,11 @@ export type DownFlags = { readonly volumes: boolean; readonly json: boolean };
 
 /** The name of the image in docker-compose.yml. */
 const NODE_IMAGE = { repository: 'consensus-lab-node', tag: 'made-by-lab-up' };
-const DASHBOARDS = ['influxdb', 'grafana'];
-const INFLUX_PORT = 8_086;
-const GRAFANA_PORT = 3_000;
-const NODE_PORT = 7_000;
+/** The services, each with its port inside the container. */
+const PORTS: { readonly [group in Group]: { readonly [service: string]: number } } = {
+  dashboards: { influxdb: 8_086, grafana: 3_000 },
+  cluster: Object.fromEntries(CLUSTER_NODES.map((node) => [node, 7_000])),
+};
 const ANSWER_WITHIN_MS = 10_000;
 const EXAMPLE_COMMAND = '{"id":"me:1","op":{"type":"put","key":"k","value":"v"}}';
 
@@ -58,22 +71,49 @@ export async function bringUp(flags: UpFlags, stop: Stop): Promise<number> {
 async function prepareAndStart(flags: UpFlags): Promise<void> {
   const cluster = flags.cluster === undefined ? null : clusterFile(flags.cluster);
   const engine = await connectDocker();
-  const compose = await findCompose();
+  const compose = await composeFor(engine);
   const { rootless, remapped } = await engine.describe();
   // Where the daemon maps users, the files of a container belong to another user outside.
   makeSecrets(process.getuid?.() === 0 && !rootless && !remapped);
-  if (cluster === null) {
-    await (flags.prepare ? undefined : bringUpDashboards(compose, flags.json));
-  } else {
-    await makeImage(engine);
-    const changed = writeMade('cluster.json', `${JSON.stringify(cluster)}\n`);
-    await (flags.prepare ? undefined : bringUpCluster(compose, cluster.protocol, changed, flags.json));
+  if (cluster !== null) await makeImage(engine);
+  const changed = cluster !== null && writeMade('cluster.json', `${JSON.stringify(cluster)}\n`);
+  const isFar = isRemote(engine.endpoint);
+  if (!flags.prepare) {
+    if (cluster === null) return bringUpDashboards(compose, isFar, flags.json);
+    say(`starting ${CLUSTER_NODES.length} nodes of ${cluster.protocol}`);
+    return announceCluster(cluster.protocol, await start(compose, 'cluster', isFar, changed), flags.json);
   }
-  if (!flags.prepare) return;
-  const prepared = cluster === null ? DASHBOARDS : CLUSTER_NODES;
+  const variables = Object.entries(isFar ? await sendFiles(compose) : {});
+  const command = [...variables.map(([name, value]) => `${name}=${shellWord(value)}`), 'docker compose up --wait'];
+  const prepared = Object.keys(PORTS[cluster === null ? 'dashboards' : 'cluster']);
   const token =
     cluster === null ? `LAB_INFLUX_TOKEN_FILE=${shown(INFLUX_TOKEN)} lets lab run --sink influx write there\n` : '';
-  announce(flags.json, { prepared }, `docker compose up --wait ${prepared.join(' ')} starts them\n${token}`);
+  announce(flags.json, { prepared }, `${[...command, ...prepared].join(' ')} starts them\n${token}`);
+}
+
+async function composeFor({ endpoint: { connection } }: Engine): Promise<Compose> {
+  const compose = await findCompose();
+  // Compose would log in for each of its connections.
+  if ('ssh' in connection)
+    compose.setVariables({ DOCKER_HOST: `unix://${await openTunnel(connection.ssh)}`, DOCKER_CONTEXT: '' });
+  return compose;
+}
+
+/** Returns the URLs of the services on this machine. Docker Desktop is not far: it shares files and ports by itself. */
+async function start(compose: Compose, group: Group, isFar: boolean, again: boolean): Promise<readonly string[]> {
+  if (isFar) compose.setVariables(await sendFiles(compose));
+  else await endForwarder(group);
+  try {
+    await compose.up(Object.keys(PORTS[group]), again);
+  } catch (error) {
+    // A socket of this machine may lead to another one.
+    if (!isFar && error instanceof LabError && NO_SOURCE.test(error.message)) return start(compose, group, true, again);
+    throw error;
+  }
+  const urls = await Promise.all(Object.entries(PORTS[group]).map(([service, port]) => compose.url(service, port)));
+  if (!isFar) return urls;
+  say('forwarding their ports to this machine; after a lost connection, lab up does that again');
+  return startForwarder(group, urls);
 }
 
 async function makeImage(engine: Engine): Promise<void> {
@@ -92,17 +132,14 @@ function shown(name: string): string {
   return short.length < path.length ? short : path;
 }
 
-async function bringUpDashboards(compose: Compose, json: boolean): Promise<void> {
+async function bringUpDashboards(compose: Compose, isFar: boolean, json: boolean): Promise<void> {
   // Grafana shows reports from this folder. If Docker made it, it would belong to root.
   const results = resolve(process.env['LAB_RESULTS'] ?? 'results');
   if (!existsSync(results)) mkdirSync(results, { recursive: true });
-  process.env['LAB_RESULTS'] = results;
+  compose.setVariables({ LAB_RESULTS: results });
   say('starting InfluxDB and Grafana; their images are pulled once');
-  await compose.up(DASHBOARDS, false);
-  const services: Services = {
-    influxUrl: await compose.url('influxdb', INFLUX_PORT),
-    grafanaUrl: await compose.url('grafana', GRAFANA_PORT),
-  };
+  const [influxUrl = '', grafanaUrl = ''] = await start(compose, 'dashboards', isFar, false);
+  const services: Services = { influxUrl, grafanaUrl };
   await checkToken(services.influxUrl);
   noteServices(services);
   announce(
@@ -135,12 +172,8 @@ async function checkToken(url: string): Promise<void> {
   );
 }
 
-async function bringUpCluster(compose: Compose, protocol: string, changed: boolean, json: boolean): Promise<void> {
-  say(`starting ${CLUSTER_NODES.length} nodes of ${protocol}`);
-  await compose.up(CLUSTER_NODES, changed);
-  const urls = await Promise.all(
-    CLUSTER_NODES.map(async (node) => ({ node, url: await compose.url(node, NODE_PORT) })),
-  );
+function announceCluster(protocol: string, addresses: readonly string[], json: boolean): void {
+  const urls = CLUSTER_NODES.map((node, index) => ({ node, url: addresses[index] ?? '' }));
   const [first = { url: '' }] = urls;
   announce(
     json,
@@ -154,11 +187,15 @@ docker compose kill n2, docker compose start n2: it crashes, it comes back; lab 
 }
 
 export async function bringDown({ volumes, json }: DownFlags): Promise<void> {
-  await connectDocker();
-  const compose = await findCompose();
+  await Promise.all(GROUPS.map(endForwarder));
+  const engine = await connectDocker();
+  const compose = await composeFor(engine);
   await compose.down(volumes);
   forgetServices();
-  if (volumes) removeMade();
+  if (volumes) {
+    await engine.removeVolume(await filesVolume(compose));
+    removeMade();
+  }
   announce(
     json,
     { volumes },

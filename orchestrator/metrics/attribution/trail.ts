@@ -29,14 +29,21 @@ export type Recorded = {
   other: Recorded | null;
 };
 
-type Line = { readonly records: Recorded[]; dropped: number; sequence: number | null; missing: number };
+type Line = {
+  readonly records: Recorded[];
+  readonly sent: Map<number, Recorded>;
+  dropped: number;
+  sequence: number | null;
+  missing: number;
+};
 
 /** When there are more records than this, the older half is dropped. */
 const MAX_RECORDS = 250_000;
 const KINDS: ReadonlySet<string> = new Set<Kind>(['arrived', 'placed', 'committed', 'sent', 'received', 'durable']);
 
-function frameKey(node: NodeId, life: number, frame: number): string {
-  return `${node} ${life} ${frame}`;
+/** A number, because it is looked up several times as fast as a text. */
+function frameKey(life: number, frame: number): number {
+  return (life - 1) * 2 ** 32 + frame;
 }
 
 export class Trail {
@@ -44,9 +51,8 @@ export class Trail {
   readonly #lines = new Map<NodeId, Line>();
   #all: Recorded[] = [];
   #order = 0;
-  #bySent = new Map<string, Recorded>();
-  #byCommand = new Map<CommandId, Recorded[]>();
-  #bySlot = new Map<number, Recorded[]>();
+  readonly #byCommand = new Map<CommandId, Recorded[]>();
+  readonly #bySlot = new Map<number, Recorded[]>();
   #forgotMs = 0;
 
   /** keepMs: how long a command can be open. */
@@ -61,16 +67,12 @@ export class Trail {
       line.missing += event.sequence - line.sequence - 1;
     line.sequence = event.sequence;
     if (!KINDS.has(event.type)) return;
-    const record = recordOf(event, {
-      order: this.#order++,
-      index: line.dropped + line.records.length,
-      missing: line.missing,
-    });
+    const record = recordOf(event, this.#order++, line.dropped + line.records.length, line.missing);
     line.records.push(record);
     this.#all.push(record);
-    if (event.type === 'sent') this.#bySent.set(frameKey(event.node, event.life, event.frame), record);
+    if (event.type === 'sent') line.sent.set(frameKey(event.life, event.frame), record);
     else if (event.type === 'received') {
-      const sent = this.#bySent.get(frameKey(event.peer, event.peerLife, event.frame));
+      const sent = this.#lineOf(event.peer).sent.get(frameKey(event.peerLife, event.frame));
       if (sent !== undefined) {
         record.other = sent;
         // The first arrival counts; a duplicate adds nothing.
@@ -113,7 +115,7 @@ export class Trail {
   #lineOf(node: NodeId): Line {
     const known = this.#lines.get(node);
     if (known !== undefined) return known;
-    const line = { records: [], dropped: 0, sequence: null, missing: 0 };
+    const line = { records: [], sent: new Map<number, Recorded>(), dropped: 0, sequence: null, missing: 0 };
     this.#lines.set(node, line);
     return line;
   }
@@ -127,12 +129,10 @@ export class Trail {
     for (const line of this.#lines.values()) {
       const first = line.records.findIndex(kept);
       line.dropped += line.records.splice(0, first < 0 ? line.records.length : first).length;
+      line.sent.forEach((record, key) => kept(record) || line.sent.delete(key));
     }
-    const recent = <Key, Value extends Recorded | readonly Recorded[]>(map: Map<Key, Value>) =>
-      new Map([...map].filter(([, value]) => kept((Array.isArray(value) ? value.at(-1) : value) as Recorded)));
-    this.#bySent = recent(this.#bySent);
-    this.#byCommand = recent(this.#byCommand);
-    this.#bySlot = recent(this.#bySlot);
+    this.#byCommand.forEach((records, id) => kept(records.at(-1) as Recorded) || this.#byCommand.delete(id));
+    this.#bySlot.forEach((records, slot) => kept(records.at(-1) as Recorded) || this.#bySlot.delete(slot));
   }
 }
 
@@ -142,34 +142,24 @@ function push<Key>(map: Map<Key, Recorded[]>, key: Key, record: Recorded): void 
   else list.push(record);
 }
 
-function recordOf(event: LabEvent, place: Pick<Recorded, 'order' | 'index' | 'missing'>): Recorded {
-  const plain: Recorded = {
-    ...place,
-    kind: event.type as Kind,
-    atMs: event.atMs,
-    node: event.node,
-    peer: null,
-    name: null,
-    id: null,
-    slot: 0,
-    epoch: 0,
-    tookMs: 0,
+function recordOf(event: LabEvent, order: number, index: number, missing: number): Recorded {
+  const { type, atMs, node } = event;
+  const at = type === 'placed' || type === 'committed' ? event.at : null;
+  const forwarder = type === 'arrived' ? event.from : null;
+  const committed = type === 'committed' ? event.command?.id : null;
+  return {
+    order,
+    index,
+    missing,
+    kind: type as Kind,
+    atMs,
+    node,
+    peer: type === 'sent' || type === 'received' ? event.peer : (forwarder ?? null),
+    name: type === 'sent' ? (event.message ?? '') : null,
+    id: type === 'arrived' || type === 'placed' ? event.id : (committed ?? null),
+    slot: at?.slot ?? 0,
+    epoch: at?.epoch ?? 0,
+    tookMs: type === 'durable' ? event.tookMs : 0,
     other: null,
   };
-  switch (event.type) {
-    case 'arrived':
-      return { ...plain, id: event.id, peer: event.from ?? null };
-    case 'placed':
-      return { ...plain, id: event.id, slot: event.at.slot, epoch: event.at.epoch };
-    case 'committed':
-      return { ...plain, id: event.command?.id ?? null, slot: event.at.slot, epoch: event.at.epoch };
-    case 'sent':
-      return { ...plain, peer: event.peer, name: event.message ?? '' };
-    case 'received':
-      return { ...plain, peer: event.peer };
-    case 'durable':
-      return { ...plain, tookMs: event.tookMs };
-    default:
-      return plain;
-  }
 }

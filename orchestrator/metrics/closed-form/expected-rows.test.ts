@@ -41,8 +41,8 @@ const ratios = ({ expected }: Summary) =>
   expected.map(({ measuredP50Ms, expectedP50Ms }) => (measuredP50Ms ?? Infinity) / expectedP50Ms);
 const off = (values: readonly number[]) => values.filter((ratio) => !(ratio > 0.999 && ratio < 1.001));
 
-/** Protocols that elect leaders by timeouts have a single number as their latency. */
-const points = PROTOCOLS.filter((protocol) => protocol.election !== undefined);
+/** Protocols that elect leaders by timeouts have a single number as their latency, unless they commit by the clock. */
+const points = PROTOCOLS.filter((protocol) => protocol.election !== undefined && protocol.tick === undefined);
 
 test('there are such protocols, and many networks', () => {
   expect(points.length).toBeGreaterThanOrEqual(2);

@@ -8,8 +8,10 @@
 // no rows.
 
 import type { AnySubject, Expected, Facts, NodeId } from '../../../node/contract.ts';
+import { readsDiffer } from '../../../node/options.ts';
 import type { ExpectedRow, Figure, Plan } from '../../kinds.ts';
 import { nearestFirst } from '../../load/route.ts';
+import type { Series } from '../../spool/series.ts';
 import { latenciesOf, measureWindow } from '../commands.ts';
 import type { Outcome, Window } from '../commands.ts';
 import { slowestIn } from '../outages/fault-windows.ts';
@@ -27,7 +29,7 @@ export type ExpectedInput = {
   readonly facts: Facts;
   readonly leader: NodeId | null;
   /** In order of their intended times. */
-  readonly population: readonly Outcome[];
+  readonly population: Series<Outcome>;
   /** The time up to the first fault or change of the links; where it is empty nothing can be expected. */
   readonly steady: Window;
 };
@@ -41,7 +43,7 @@ export function expectedRows(input: ExpectedInput): readonly ExpectedRow[] {
     const entries = entriesOf(plan, region, leader);
     if (entries.length === 0) return [];
     const place = { region, leader: leadership === 'stable' ? leader : null };
-    const operations = protocol.readsDiffer === true ? OPERATIONS : [{}];
+    const operations = readsDiffer(protocol, plan.options) ? OPERATIONS : [{}];
     return operations.flatMap((operation) => {
       const expected = closedForm(input, region, entries, place.leader, operation.operation);
       return expected === null ? [] : [row(input, { ...place, ...operation }, entries, expected)];
@@ -107,7 +109,7 @@ export function comparedOutcomes(
   { population, steady, plan }: ExpectedInput,
   region: string,
   expected: Expected | null,
-): readonly Outcome[] {
+): Series<Outcome> {
   const outcomes = population.filter((outcome) => outcome.region === region);
   const windowEndMs = measureWindow(plan).toMs;
   const longestMs = () =>

@@ -48,6 +48,7 @@ export function factsOf(
   );
   return {
     members: membersOf(plan),
+    regions: Object.fromEntries(plan.nodes.map(({ id, region }) => [id, region])),
     leader: plan.leader,
     oneWayMs,
     clockErrorMs: clockErrorMs(plan),

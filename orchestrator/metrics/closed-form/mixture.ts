@@ -4,6 +4,7 @@
 
 import { assert } from '../../../node/assert.ts';
 import type { Expected } from '../../../node/contract.ts';
+import { ascending, type Series } from '../../spool/series.ts';
 
 /** Combines several mixtures, each weighted by its share. */
 export function blend(parts: readonly { readonly share: number; readonly expected: Expected }[]): Expected {
@@ -67,9 +68,9 @@ export function medianErrorMs(expected: Expected, samples: number): number | nul
 }
 
 /** sup |F_n − F|; null where the mixture consists of points only, which no sample hits exactly. */
-export function ksDistance(expected: Expected, samplesMs: readonly number[]): number | null {
+export function ksDistance(expected: Expected, samplesMs: Series<number>): number | null {
   if (samplesMs.length === 0 || expected.every(({ fromMs, toMs }) => fromMs === toMs)) return null;
-  const sorted = [...samplesMs].sort((a, b) => a - b);
+  const sorted = ascending(samplesMs);
   const size = sorted.length;
   let distance = 0;
   for (let index = 0; index < size;) {
@@ -96,7 +97,7 @@ export function ksDistance(expected: Expected, samplesMs: readonly number[]): nu
   return distance;
 }
 
-function countUpTo(sorted: readonly number[], x: number, included: boolean): number {
+function countUpTo(sorted: Float64Array, x: number, included: boolean): number {
   let low = 0;
   let high = sorted.length;
   while (low < high) {

@@ -2,6 +2,7 @@
 // client regions.
 
 import type { ExpectedRow, Figure } from '../../kinds.ts';
+import { joinedSeries, type Series } from '../../spool/series.ts';
 import { latenciesOf } from '../commands.ts';
 import type { Outcome } from '../commands.ts';
 import { weightedMedian } from '../percentiles.ts';
@@ -11,10 +12,7 @@ import { closedFormOf, comparedOutcomes, type ExpectedInput, weightIn } from './
 /** rows: made of the same input. */
 export function steadyFigures(input: ExpectedInput, rows: readonly ExpectedRow[]): { readonly [name: string]: Figure } {
   const regions = clientRegionsOf(input.plan).map((region) => ({ region, outcomes: steadyIn(input, region, rows) }));
-  const all = latenciesOf(
-    regions.flatMap(({ outcomes }) => outcomes),
-    'intendedMs',
-  );
+  const all = latenciesOf(joinedSeries(regions.map(({ outcomes }) => outcomes)), 'intendedMs');
   const medians = regions.flatMap(({ region, outcomes }) => {
     const figure = latenciesOf(outcomes, 'intendedMs').percentile(0.5);
     const weight = weightIn(input.plan, region, outcomes.length);
@@ -28,7 +26,7 @@ export function steadyFigures(input: ExpectedInput, rows: readonly ExpectedRow[]
   };
 }
 
-function steadyIn(input: ExpectedInput, region: string, rows: readonly ExpectedRow[]): readonly Outcome[] {
+function steadyIn(input: ExpectedInput, region: string, rows: readonly ExpectedRow[]): Series<Outcome> {
   const row = rows.find((each) => each.region === region);
   return comparedOutcomes(input, region, row === undefined ? null : closedFormOf(input, row));
 }

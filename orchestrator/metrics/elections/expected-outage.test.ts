@@ -42,7 +42,7 @@ network: { wan: lan, links: { "* - *": { delay: 10ms } } }
 disk: { fsync: 1ms }
 load: { rate: 100/s, timeout: 4s, target: nearest }
 run: { warmup: 2s, measure: 4s, repeat: ${count} }
-faults: [{ at: 1s, crash: leader, for: 3s }]
+faults: [{ at: 1.5s, crash: leader, for: 3s }]
 `;
   const { plansOf, run } = simulatorOf(registry);
   const summaries: Summary[] = [];

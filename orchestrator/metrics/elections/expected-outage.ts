@@ -51,8 +51,11 @@ export function expectedOutage(input: ElectionInput, trials = TRIALS): ExpectedO
   };
   const commits = live.map((winner) => firstCommitMs(input, winner));
   const played = elections(model, trials, SEED);
+  const periodMs = protocol.tick?.(options)?.periodMs ?? 0;
   const sorted = played
-    .map((election) => (election === null ? Infinity : election.ms + (commits[election.winner] ?? 0)))
+    .map((election, trial) =>
+      election === null ? Infinity : election.ms + (commits[election.winner] ?? 0) + clockMs(periodMs, trial),
+    )
     .sort((a, b) => a - b);
   const ended = (ms: number | undefined) => (ms !== undefined && Number.isFinite(ms) ? ms : null);
   const at = (share: number) => ended(sorted[Math.min(trials - 1, Math.floor(share * trials))]);
@@ -62,12 +65,23 @@ export function expectedOutage(input: ElectionInput, trials = TRIALS): ExpectedO
     p5Ms: at(0.05),
     p50Ms: at(0.5),
     p95Ms: at(0.95),
-    closedFormMs: formMs === null ? null : ended(formMs + commits.reduce((sum, ms) => sum + ms, 0) / commits.length),
+    closedFormMs:
+      formMs === null ? null : ended(formMs + commits.reduce((sum, ms) => sum + ms, 0) / commits.length + periodMs),
   };
   if (known.size >= MOST_KNOWN) known.clear();
   known.set(key, result);
   return result;
 }
+
+/**
+ * What an outage costs more where commands are committed by the clock: the last commit was up to a period before the
+ * crash, and the first commands wait for a whole period, not for half of one.
+ */
+function clockMs(periodMs: number, trial: number): number {
+  return periodMs * (0.5 + ((trial * GOLDEN) % 1));
+}
+/** Its multiples are spread evenly between 0 and 1. */
+const GOLDEN = 0.618034;
 
 /** The closed form may hold only where all delays are alike. */
 function uniformDelay(live: readonly NodeId[], { oneWayMs }: Facts): Pick<ElectionOptions, 'oneWayMs'> | null {

@@ -2,6 +2,7 @@
 // commands were committed again, and what it cost the clients of each region. Steps count from the begin of the fault.
 
 import type { Figure, Outage, OutageWindow } from '../../kinds.ts';
+import { ascending, distinct, type Series } from '../../spool/series.ts';
 import type { Outcome, Window } from '../commands.ts';
 import { count } from '../commands.ts';
 import type { Leaders } from '../leaders.ts';
@@ -14,7 +15,7 @@ export type WindowInput = {
   /** null where the protocol has no stable leader. */
   readonly leaders: Leaders | null;
   /** All commands of the run, in order of their intended times. */
-  readonly population: readonly Outcome[];
+  readonly population: Series<Outcome>;
   /** The time before the first fault. */
   readonly steady: Window;
   readonly window: Window;
@@ -29,7 +30,7 @@ export function outageWindow(input: WindowInput): OutageWindow {
   const { span, gap, leaders, population, window } = input;
   const endMs = gap?.ended === true ? gap.toMs : window.toMs;
   const since = (atMs: number | null) => (atMs === null ? null : atMs - span.beginMs);
-  const regions = [...new Set(population.map(({ region }) => region))].map((region) => {
+  const regions = distinct(population.map(({ region }) => region)).map((region) => {
     const own = population.filter((outcome) => outcome.region === region);
     return { region, outageMs: answerGapMs(own, span, window), ...affected(own, input) };
   });
@@ -45,17 +46,14 @@ export function outageWindow(input: WindowInput): OutageWindow {
 }
 
 /** The longest time that overlaps the fault in which none of these commands was answered. */
-function answerGapMs(outcomes: readonly Outcome[], span: Span, window: Window): number {
-  const answersMs = outcomes
-    .filter(({ outcome }) => outcome === 'ok')
-    .map(({ endedMs }) => endedMs)
-    .sort((a, b) => a - b);
+function answerGapMs(outcomes: Series<Outcome>, span: Span, window: Window): number {
+  const answersMs = ascending(outcomes.filter(({ outcome }) => outcome === 'ok').map(({ endedMs }) => endedMs));
   const gap = longestOver(gapsIn(answersMs, window), span);
   return gap === null ? 0 : lengthOf(gap);
 }
 
 /** The longest latency of the commands that were sent and answered in this time; null where there is none. */
-export function slowestIn({ fromMs, toMs }: Window, outcomes: readonly Outcome[]): number | null {
+export function slowestIn({ fromMs, toMs }: Window, outcomes: Series<Outcome>): number | null {
   return outcomes
     .filter(({ intendedMs, endedMs, outcome }) => outcome === 'ok' && intendedMs >= fromMs && endedMs <= toMs)
     .reduce<number | null>((most, each) => Math.max(most ?? 0, latency(each)), null);
@@ -74,7 +72,7 @@ const STALL_MS = 1;
  * command ended before the first fault, so that there is nothing to compare with.
  */
 function affected(
-  outcomes: readonly Outcome[],
+  outcomes: Series<Outcome>,
   { span, steady, untilMs }: WindowInput,
 ): { readonly failed: number; readonly stalled: number | null } {
   const slowestMs = slowestIn(steady, outcomes);

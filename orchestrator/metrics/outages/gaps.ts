@@ -1,6 +1,7 @@
 // Gaps between consecutive events, and how they overlap with faults.
 
 import type { NodeId } from '../../../node/contract.ts';
+import { lazySeries, type Series } from '../../spool/series.ts';
 import type { Window } from '../commands.ts';
 
 export type Span = {
@@ -14,19 +15,17 @@ export type Span = {
 export type Gap = { readonly fromMs: number; readonly toMs: number; readonly ended: boolean };
 
 /** The gaps between consecutive ascending times that reach into the window. */
-export function gapsIn(timesMs: readonly number[], window: Window): readonly Gap[] {
-  const gaps: Gap[] = [];
-  let fromMs = window.fromMs;
-  for (const atMs of timesMs) {
-    if (atMs < window.fromMs) fromMs = atMs;
-    else {
-      gaps.push({ fromMs, toMs: atMs, ended: true });
+export function gapsIn(timesMs: Pick<Series<number>, 'some'>, window: Window): Series<Gap> {
+  return lazySeries((ends) => {
+    let fromMs = window.fromMs;
+    let isEnded = false;
+    timesMs.some((atMs) => {
+      isEnded = atMs >= window.fromMs && ends({ fromMs, toMs: atMs, ended: true });
       fromMs = atMs;
-      if (atMs >= window.toMs) return gaps;
-    }
-  }
-  if (fromMs < window.toMs) gaps.push({ fromMs, toMs: window.toMs, ended: false });
-  return gaps;
+      return isEnded || atMs >= window.toMs;
+    });
+    return isEnded || (fromMs < window.toMs && ends({ fromMs, toMs: window.toMs, ended: false }));
+  });
 }
 
 export function overlap(gap: Gap, span: Span): boolean {
@@ -38,7 +37,7 @@ export function lengthOf(gap: Gap): number {
 }
 
 /** The longest gap that overlaps the fault, the first one of several; null where none does. */
-export function longestOver(gaps: readonly Gap[], span: Span): Gap | null {
+export function longestOver(gaps: Series<Gap>, span: Span): Gap | null {
   return gaps
     .filter((each) => overlap(each, span))
     .reduce<Gap | null>((most, each) => (most === null || lengthOf(each) > lengthOf(most) ? each : most), null);

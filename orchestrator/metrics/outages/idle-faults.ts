@@ -6,7 +6,7 @@ import type { Plan, Selector } from '../../kinds.ts';
 import type { Span } from './gaps.ts';
 
 /** Selectors that may match no node of a running cluster. */
-const MAY_BE_NOBODY: readonly Selector[] = ['leader', 'any-follower', 'any', 'spare'];
+const MAY_BE_NOBODY: readonly Selector[] = ['leader', 'any-follower', 'any', 'spare', 'learner'];
 
 /** A line for each fault that struck no node or never began, which happens to one that waits for a flush. */
 export function idleFaults(plan: Plan, spans: readonly Span[]): readonly string[] {
@@ -15,8 +15,14 @@ export function idleFaults(plan: Plan, spans: readonly Span[]): readonly string[
     .flatMap(({ action, atMs, fault: { name, index } }) => {
       const selector = selectorsOf(action).find((each) => MAY_BE_NOBODY.includes(each));
       const span = spans.find((each) => each.index === index);
-      if (span !== undefined && (selector === undefined || span.nodes.length > 0)) return [];
-      const why = span === undefined ? 'no flush came that it waits for' : `none was ${JSON.stringify(selector)} then`;
+      const isTransfer = action.type === 'transfer';
+      if (span !== undefined && ((selector === undefined && !isTransfer) || span.nodes.length > 0)) return [];
+      const why =
+        span === undefined
+          ? 'no flush came that it waits for'
+          : isTransfer
+            ? 'nobody led, or the next leader led already or was down'
+            : `none was ${JSON.stringify(selector)} then`;
       return [
         `${name} (fault ${index + 1}) struck no node at ${((atMs - plan.warmupMs) / 1_000).toFixed(1)} s: ${why}`,
       ];

@@ -3,6 +3,7 @@
 // that no commit ends is cut off there.
 
 import type { Figure, LabEvent, Outage } from '../../kinds.ts';
+import type { Series } from '../../spool/series.ts';
 import type { Outcome, Window } from '../commands.ts';
 import { count, latenciesOf } from '../commands.ts';
 import type { Leaders } from '../leaders.ts';
@@ -42,8 +43,8 @@ export type Outages = { readonly rows: readonly Outage[]; readonly figures: { re
 export function outagesOf(
   faults: Faults,
   leaders: Leaders | null,
-  commitsMs: readonly number[],
-  population: readonly Outcome[],
+  commitsMs: Series<number>,
+  population: Series<Outcome>,
   window: Window,
 ): Outages {
   const gaps = gapsIn(commitsMs, window);
@@ -109,7 +110,7 @@ export function outagesOf(
 }
 
 /** What clients met from the first fault on. A refusal is an answer too. */
-function costs(spans: readonly Span[], population: readonly Outcome[]): { readonly [name: string]: Figure } {
+function costs(spans: readonly Span[], population: Series<Outcome>): { readonly [name: string]: Figure } {
   if (spans.length === 0) return {};
   const firstMs = Math.min(...spans.map(({ beginMs }) => beginMs));
   const waits = (...outcomes: readonly Outcome['outcome'][]) =>
@@ -123,7 +124,7 @@ function costs(spans: readonly Span[], population: readonly Outcome[]): { readon
 }
 
 /** How long commands waited during a gap. With few commands nobody may have asked for most of that time. */
-function waitedMs(gap: Gap, population: readonly Outcome[]): number {
+function waitedMs(gap: Gap, population: Series<Outcome>): number {
   const first = population.find(
     ({ intendedMs, endedMs, outcome }) =>
       intendedMs < gap.toMs && endedMs >= (outcome === 'ok' ? gap.toMs : gap.fromMs),
@@ -131,7 +132,7 @@ function waitedMs(gap: Gap, population: readonly Outcome[]): number {
   return first === undefined ? 0 : gap.toMs - Math.max(gap.fromMs, first.intendedMs);
 }
 
-function longest(gaps: readonly Gap[]): number {
+function longest(gaps: Series<Gap>): number {
   return gaps.reduce((most, gap) => Math.max(most, lengthOf(gap)), 0);
 }
 
@@ -139,7 +140,7 @@ function longest(gaps: readonly Gap[]): number {
  * Only commands that ended before the first fault count: one that the fault delayed would make every later one look
  * quick.
  */
-function steadyP99(population: readonly Outcome[], steady: Window): number | null {
+function steadyP99(population: Series<Outcome>, steady: Window): number | null {
   const before = population.filter(
     ({ intendedMs, endedMs }) => intendedMs >= steady.fromMs && intendedMs < steady.toMs && endedMs <= steady.toMs,
   );
@@ -147,22 +148,17 @@ function steadyP99(population: readonly Outcome[], steady: Window): number | nul
   return figure.bound === '=' ? figure.value : null;
 }
 
-function recovery(
-  population: readonly Outcome[],
-  fromMs: number,
-  beginMs: number,
-  quickMs: number | null,
-): number | null {
+function recovery(population: Series<Outcome>, fromMs: number, beginMs: number, quickMs: number | null): number | null {
   if (quickMs === null) return null;
-  const arrivals = population.filter(({ intendedMs }) => intendedMs >= fromMs);
-  const quick = arrivals.map((arrival) =>
-    Number(arrival.outcome === 'ok' && arrival.endedMs - arrival.intendedMs <= quickMs + ROUNDING_MS),
-  );
-  let inRun = 0;
-  for (let index = 0; index < quick.length; index++) {
-    inRun += quick[index] as number;
-    if (index >= RUN) inRun -= quick[index - RUN] as number;
-    if (index >= RUN - 1 && inRun >= RUN_QUICK) return (arrivals[index - RUN + 1] as Outcome).intendedMs - beginMs;
-  }
-  return null;
+  const isQuick = ({ outcome, endedMs, intendedMs }: Outcome) =>
+    outcome === 'ok' && endedMs - intendedMs <= quickMs + ROUNDING_MS;
+  const run: Outcome[] = [];
+  let quick = 0;
+  const isFound = population.some((arrival) => {
+    if (arrival.intendedMs < fromMs) return false;
+    if (isQuick(arrival)) quick++;
+    if (run.push(arrival) > RUN && isQuick(run.shift() as Outcome)) quick--;
+    return run.length === RUN && quick >= RUN_QUICK;
+  });
+  return isFound ? (run[0] as Outcome).intendedMs - beginMs : null;
 }

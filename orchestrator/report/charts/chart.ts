@@ -6,6 +6,7 @@
 // data table.
 
 import { csvLine } from '../../format/csv.ts';
+import { faultInWords } from '../../format/fault-words.ts';
 import { html, trusted, type Html } from '../html/html.ts';
 import type { FaultSpan } from '../record/run-record.ts';
 import { type Scale, formatNumber } from './scale.ts';
@@ -148,19 +149,18 @@ function minorClass(minor: boolean): Html {
 }
 
 /** As much of a fault's name as fits before the next fault. */
-export function faultText({ name, index, nodes, fromMs }: FaultSpan, x: Scale, nextMs: number): string {
+export function faultText(fault: FaultSpan, x: Scale, nextMs: number): string {
+  const { name, index, fromMs } = fault;
   const room = x.at(nextMs / 1000) - x.at(fromMs / 1000);
-  return (
-    [[name, ...nodes].join(' '), name, String(index + 1)].find(({ length }) => length * LABEL_CHARACTER <= room) ?? ''
-  );
+  return [faultInWords(fault), name, String(index + 1)].find(({ length }) => length * LABEL_CHARACTER <= room) ?? '';
 }
 
 function band(fault: FaultSpan, x: Scale, nextMs: number): Html {
-  const { name, nodes, fromMs, toMs } = fault;
+  const { fromMs, toMs } = fault;
   const left = x.at(fromMs / 1000);
   const place = `left:${percent(left)};width:${percent(x.at(toMs / 1000) - left)}`;
   const label = html`<b>${faultText(fault, x, nextMs)}</b>`;
-  return html`<div class="fault" title="${[name, ...nodes].join(' ')}" style="${place}">${label}</div>`;
+  return html`<div class="fault" title="${faultInWords(fault)}" style="${place}">${label}</div>`;
 }
 
 /**

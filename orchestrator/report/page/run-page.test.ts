@@ -170,6 +170,19 @@ test('a rotating leadership loses the rounds of a node that is down', async () =
   ]);
 });
 
+test('what waits in a log for the next signature is drawn where there are signatures', async () => {
+  const run = 'nodes: 3\nnetwork: { wan: lan }\nload: { rate: 100/s }\nrun: { warmup: 1s, measure: 2s }\n';
+  const [ccf, other] = await reportRuns(
+    `name: signed\nprotocols: [{ ccf: { ledger_signatures.delay: 500 } }, stick]\n${run}`,
+  );
+  const waiting = (ccf as RunRecord).pending?.points.map(({ value }) => value) ?? [];
+  const falls = waiting.filter((value, index) => value === 0 && (waiting[index - 1] ?? 0) > 0);
+  expect(falls).toHaveLength(4);
+  expect(Math.max(...waiting)).toBeGreaterThan(40);
+  expect((other as RunRecord).pending).toBeNull();
+  expect(renderPage([ccf as RunRecord])).toContain('waited for a signature');
+});
+
 test('who led is told by the nodes, and a dead one leads no more', () => {
   const [raft] = records as [RunRecord];
   const reigns = raft.roles.filter(({ state }) => state === 'leader').sort((a, b) => a.fromMs - b.fromMs);

@@ -9,6 +9,7 @@ import type { Chart } from '../charts/chart.ts';
 import { documentOf } from '../html/document.ts';
 import { html, type Html, theirs } from '../html/html.ts';
 import { foldedLast, section, type Section } from '../html/section.ts';
+import { phasesSection } from '../phases.ts';
 import type { RunRecord } from '../record/run-record.ts';
 import { SPACE_TIME_STYLE } from '../space-time/page.ts';
 import { latencyFiguresOf } from './latency-figures.ts';
@@ -31,7 +32,7 @@ export function renderPage(records: readonly RunRecord[]): string {
   const names = [...new Set(summaries.map(({ plan }) => plan.experiment))].join(', ');
   const sweep = sweepIn(summaries);
   const along = curvesIn(summaries);
-  const { latency, clocks, links, roles, distributions, throughput, parts } = overTime(
+  const { latency, clocks, links, roles, distributions, throughput, pending, parts } = overTime(
     groups,
     drawn(groups),
     sweep !== null,
@@ -47,6 +48,7 @@ export function renderPage(records: readonly RunRecord[]): string {
 ${foldedLast([
   violations(groups),
   remarks(groups),
+  phasesSection(summaries),
   section({ title: 'Predicted and measured', about: ABOUT.predictions }, predictionTable(groups)),
   ...(sweep === null ? [] : otherCurves(sweep, along)),
   sweep === null ? null : section({ title: 'Every set-up', folded: true }, overview(groups)),
@@ -58,6 +60,7 @@ ${foldedLast([
   distributions,
   agreementSection(summaries),
   throughput,
+  pending,
   parts,
   section(
     { title: 'Measured latency and optimum by region', about: ABOUT.optimum, folded: true },

@@ -1,6 +1,8 @@
 // Down-sampling that keeps extremes: time is divided into as many buckets as a chart has columns, and each bucket has
 // its least, median and largest value and their number.
 
+import { listOf, type Series } from '../../spool/series.ts';
+
 export type Point = { readonly atMs: number; readonly value: number };
 /** atMs: the middle of the bucket. */
 export type Bucket = {
@@ -12,15 +14,15 @@ export type Bucket = {
 };
 
 /** Puts points within [0, spanMs] into buckets. Empty buckets are left out. */
-export function bucketsOf(points: readonly Point[], spanMs: number, columns: number): readonly Bucket[] {
+export function bucketsOf(points: Series<Point>, spanMs: number, columns: number): readonly Bucket[] {
   const width = spanMs / columns;
   const gathered = new Map<number, number[]>();
-  for (const { atMs, value } of points) {
+  points.forEach(({ atMs, value }) => {
     const column = columnOf(atMs, width, columns);
     const values = gathered.get(column);
     if (values === undefined) gathered.set(column, [value]);
     else values.push(value);
-  }
+  });
   return [...gathered.entries()]
     .sort(([a], [b]) => a - b)
     .map(([column, values]) => {
@@ -36,12 +38,12 @@ export function bucketsOf(points: readonly Point[], spanMs: number, columns: num
 }
 
 /** How many times fall into each bucket, including empty ones. */
-export function countsOf(timesMs: readonly number[], spanMs: number, columns: number): readonly number[] {
+export function countsOf(timesMs: Series<number>, spanMs: number, columns: number): readonly number[] {
   const counts = Array.from({ length: columns }, () => 0);
-  for (const atMs of timesMs) {
+  timesMs.forEach((atMs) => {
     const column = columnOf(atMs, spanMs / columns, columns);
     counts[column] = (counts[column] as number) + 1;
-  }
+  });
   return counts;
 }
 
@@ -50,8 +52,8 @@ function columnOf(atMs: number, width: number, columns: number): number {
 }
 
 /** Keeps the least and the largest value of each column, in the order of time. Points have to be in that order too. */
-export function outline<P extends Point>(points: readonly P[], spanMs: number, columns: number): readonly P[] {
-  if (points.length <= 2 * columns) return points;
+export function outline<P extends Point>(points: Series<P>, spanMs: number, columns: number): readonly P[] {
+  if (points.length <= 2 * columns) return listOf(points);
   const line: P[] = [];
   let column = -1;
   let [least, most]: [P | null, P | null] = [null, null];
@@ -60,16 +62,16 @@ export function outline<P extends Point>(points: readonly P[], spanMs: number, c
     if (least === most) line.push(least);
     else line.push(...(least.atMs < most.atMs ? [least, most] : [most, least]));
   };
-  for (const point of points) {
+  points.forEach((point) => {
     const at = columnOf(point.atMs, spanMs / columns, columns);
     if (at !== column) {
       flush();
       [column, least, most] = [at, point, point];
-      continue;
+      return;
     }
     if (least === null || point.value < least.value) least = point;
     if (most === null || point.value > most.value) most = point;
-  }
+  });
   flush();
   return line;
 }

@@ -8,13 +8,18 @@ import { factsOf } from '../../metrics/closed-form/facts.ts';
 import { blend, mixtureQuantile } from '../../metrics/closed-form/mixture.ts';
 import { Commands, measureWindow } from '../../metrics/commands.ts';
 import { Roles, type RoleSpan } from '../../metrics/role-spans.ts';
+import { ascending, listOf, type Series } from '../../spool/series.ts';
+import type { Swap } from '../../spool/spool.ts';
 import { type Bucket, bucketsOf, columnMs, countsOf, outline, type Point } from './buckets.ts';
 import { type LinkLine, LinkLines } from './link-lines.ts';
+import { type Pending, PendingLine } from './pending-line.ts';
 
 export type FaultSpan = {
   readonly name: string;
   readonly index: number;
   readonly nodes: readonly NodeId[];
+  /** Of a cut, or of a transfer of leadership. */
+  readonly sides?: string;
   readonly fromMs: number;
   readonly toMs: number;
 };
@@ -45,6 +50,8 @@ export type RunRecord = {
   /** The links that network.schedule changes in the measure window. */
   readonly links: readonly LinkLine[];
   readonly clocks: readonly { readonly node: NodeId; readonly points: readonly Point[] }[];
+  /** null where no entry of the log lets the others be committed. */
+  readonly pending: Pending | null;
   /** Rounds that had a command to decide; null unless leadership rotates. */
   readonly rounds: { readonly all: number; readonly lost: number } | null;
 };
@@ -65,18 +72,7 @@ export const CDF_SHARES: readonly number[] = [
 ];
 
 /** Events that a page never shows, which are most of them. */
-const NEVER_READ = [
-  'sent',
-  'received',
-  'arrived',
-  'placed',
-  'committed',
-  'rejected',
-  'attempt',
-  'traffic',
-  'usage',
-  'trace',
-] as const;
+const NEVER_READ = ['sent', 'received', 'arrived', 'rejected', 'attempt', 'traffic', 'usage', 'trace'] as const;
 
 export class RunRecorder {
   /** Events of these types have no effect, so a reader of a file can skip their lines. */
@@ -88,25 +84,31 @@ export class RunRecorder {
   readonly #commands: Commands;
   readonly #roles: Roles;
   readonly #links: LinkLines;
+  readonly #pending: PendingLine | null;
   readonly #leadership: RunRecord['leadership'];
-  readonly #okMs: number[] = [];
   readonly #clocks = new Map<NodeId, Point[]>();
-  readonly #faults: { name: string; index: number; nodes: readonly NodeId[]; fromMs: number; toMs: number }[] = [];
+  readonly #faults: (Omit<FaultSpan, 'toMs'> & { toMs: number })[] = [];
   readonly #flushMs: number[] = [];
   #lastMs = 0;
 
   /** protocol: null where the registry does not have it, so that there is no closed form. */
-  constructor(plan: Plan, protocol: AnySubject | null) {
+  constructor(plan: Plan, protocol: AnySubject | null, swap?: Swap) {
     this.#plan = plan;
     this.#protocol = protocol;
     const { fromMs, toMs } = measureWindow(plan);
     this.#originMs = fromMs;
     this.#spanMs = toMs - fromMs;
-    this.#commands = new Commands(plan);
+    this.#commands = new Commands(plan, swap);
     this.#links = new LinkLines(plan, fromMs);
     this.#roles = new Roles(plan.nodes.map(({ id }) => id));
     this.#leadership = protocol?.leadership?.(plan.options) ?? 'stable';
-    this.unread = new Set([...NEVER_READ, ...(plan.fsyncMs === 'real' ? [] : (['durable'] as const))]);
+    const tick = protocol?.tick?.(plan.options) ?? null;
+    this.#pending = tick === null ? null : new PendingLine(fromMs, tick.name, swap);
+    this.unread = new Set([
+      ...NEVER_READ,
+      ...(plan.fsyncMs === 'real' ? [] : (['durable'] as const)),
+      ...(tick === null ? (['placed', 'committed'] as const) : []),
+    ]);
   }
 
   /** Takes events in order of atMs. */
@@ -115,9 +117,7 @@ export class RunRecorder {
     this.#lastMs = atMs;
     switch (event.type) {
       case 'invoke':
-        return this.#commands.observe(event);
       case 'reply':
-        if (event.reply.outcome === 'ok') this.#okMs.push(atMs - this.#originMs);
         return this.#commands.observe(event);
       case 'status':
         return this.#roles.observe(event);
@@ -127,6 +127,9 @@ export class RunRecorder {
         return this.#fault(event);
       case 'scheduled-links':
         return this.#links.observe(event);
+      case 'placed':
+      case 'committed':
+        return this.#pending?.observe(event);
       case 'clock':
         return this.#clock(event.node, { atMs: atMs - this.#originMs, value: event.errorMs });
       case 'durable':
@@ -142,7 +145,7 @@ export class RunRecorder {
       .map(({ intendedMs, endedMs }) => ({ atMs: intendedMs - this.#originMs, value: endedMs - intendedMs }));
     const width = columnMs(this.#spanMs, COLUMNS);
     const columns = Math.max(1, Math.ceil(this.#spanMs / width));
-    const inWindow = (timesMs: readonly number[]) =>
+    const inWindow = (timesMs: Series<number>) =>
       countsOf(
         timesMs.filter((atMs) => atMs >= 0 && atMs < this.#spanMs),
         columns * width,
@@ -154,7 +157,7 @@ export class RunRecorder {
       environment,
       leadership,
       spanMs: this.#spanMs,
-      samples: points.length <= MAX_DOTS ? points : [],
+      samples: points.length <= MAX_DOTS ? listOf(points) : [],
       latency: bucketsOf(points, this.#spanMs, COLUMNS),
       lost: this.#lost(),
       quantiles: quantilesOf(
@@ -164,7 +167,7 @@ export class RunRecorder {
       closedForm: this.#closedForm(summary),
       throughput: {
         columnMs: width,
-        ok: inWindow(this.#okMs),
+        ok: inWindow(this.#commands.okMs.all.map((atMs) => atMs - this.#originMs)),
         offered: inWindow(population.map(({ intendedMs }) => intendedMs - this.#originMs)),
       },
       faults: this.#faults
@@ -176,6 +179,7 @@ export class RunRecorder {
         const all = this.#clocks.get(node);
         return all === undefined ? [] : [{ node, points: outline(all, this.#spanMs, CLOCK_COLUMNS) }];
       }),
+      pending: this.#pending?.finish(this.#spanMs) ?? null,
       rounds: roundsOf(summary),
     };
   }
@@ -183,7 +187,9 @@ export class RunRecorder {
   #fault(event: LabEvent & { readonly type: 'fault' }): void {
     const atMs = event.atMs - this.#originMs;
     if (event.phase === 'begin') {
-      this.#faults.push({ name: event.name, index: event.index, nodes: event.nodes, fromMs: atMs, toMs: Infinity });
+      const { name, index, nodes, sides } = event;
+      const struck = sides === undefined ? { nodes } : { nodes, sides };
+      this.#faults.push({ name, index, ...struck, fromMs: atMs, toMs: Infinity });
       return;
     }
     const span = this.#faults.findLast(({ index }) => index === event.index);
@@ -239,7 +245,7 @@ function roundsOf({ metrics }: Summary): RunRecord['rounds'] {
 }
 
 /** Quantiles by nearest rank over the whole population, in which commands without an ok rank above every number. */
-function quantilesOf(okMs: readonly number[], all: number): readonly (number | null)[] {
-  const sorted = [...okMs].sort((a, b) => a - b);
+function quantilesOf(okMs: Series<number>, all: number): readonly (number | null)[] {
+  const sorted = ascending(okMs);
   return CDF_SHARES.map((share) => sorted[Math.max(1, Math.ceil(share * all - 1e-9)) - 1] ?? null);
 }

@@ -43,6 +43,20 @@ function said(text: string): readonly string[] {
     .map((line) => line.slice(12).replaceAll(/[│┃┊]/g, '').trim().replaceAll(/ +/g, ' '));
 }
 
+test('a node without a vote is told apart from the members, and called a learner', () => {
+  const configurations = [{ slot: 5, members: ['n1', 'n2'], learners: ['n3'] }];
+  const stream = new Stream()
+    .at(10)
+    .status('n1', { role: 'leader' })
+    .at(20)
+    .status('n1', { role: 'leader', configurations })
+    .at(30)
+    .status('n3', { role: 'follower', leader: 'n1', configurations });
+  const text = said(spaceTimeText(spaceTimeOf(stream.events, request(0, 100)))).join('\n');
+  expect(text).toContain('members: n1 n2, learning: n3');
+  expect(text).toContain('learner of n1');
+});
+
 test('a message is drawn from where it left to where it came, and one that never came is called lost', () => {
   const later = new Stream().at(100).commit('n1', 1, 'c1:1', put('k', 'v')).events;
   const diagram = spaceTimeOf(

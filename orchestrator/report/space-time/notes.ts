@@ -1,6 +1,7 @@
 // Describes events in a few words for a space-time diagram. Events that repeat or add nothing have no note.
 
 import type { Json, NodeId, Status } from '../../../node/contract.ts';
+import { roleOf } from '../../../node/leads.ts';
 import type { Reply } from '../../../node/ports.ts';
 import { commandInWords } from '../../checks/complaints.ts';
 import { shortened } from '../../format/text.ts';
@@ -155,19 +156,26 @@ export class Notes {
   #statusWords(node: NodeId, status: Status): string | null {
     const before = this.#status.get(node);
     this.#status.set(node, status);
-    const members = status.configurations.map((configuration) => configuration.members.join(' ')).join(' | ');
+    const members = membersInWords(status);
     const same =
       before !== undefined &&
       before.role === status.role &&
       before.leader === status.leader &&
       before.epoch === status.epoch;
-    const changed =
-      before !== undefined &&
-      before.configurations.map((configuration) => configuration.members.join(' ')).join(' | ') !== members;
+    const changed = before !== undefined && membersInWords(before) !== members;
     if (same) return changed ? `members: ${members}` : null;
     const leader = status.leader === null ? '' : status.leader === node ? '' : ` of ${status.leader}`;
-    return `${status.role}${leader}, epoch ${status.epoch}${changed ? `, members: ${members}` : ''}`;
+    return `${roleOf(node, status)}${leader}, epoch ${status.epoch}${changed ? `, members: ${members}` : ''}`;
   }
+}
+
+/** Such as 'n1 n2 | n1 n2 n3, learning: n4' while a joint configuration is in force. */
+function membersInWords({ configurations }: Status): string {
+  return configurations
+    .map(({ members, learners = [] }) =>
+      learners.length === 0 ? members.join(' ') : `${members.join(' ')}, learning: ${learners.join(' ')}`,
+    )
+    .join(' | ');
 }
 
 /** A time in ms as the diagrams show it. */
@@ -222,6 +230,8 @@ function actionInWords(action: Action, nodes: readonly NodeId[]): string {
         : `${action.type}${on}: ${inWords(action.change)}`;
     case 'limit':
       return `limits${on}: ${action.cpus ?? 'all'} cpus, ${action.memoryBytes ?? 'planned'} bytes`;
+    case 'transfer':
+      return `asks${on} to hand over to ${selectorWords(action.node)}`;
     case 'load':
       return `arrivals × ${action.factor}`;
     case 'reconfigure':
@@ -229,6 +239,7 @@ function actionInWords(action: Action, nodes: readonly NodeId[]): string {
         'reconfigure',
         ...action.add.map((each) => `+${selectorWords(each)}`),
         ...action.remove.map((each) => `-${selectorWords(each)}`),
+        ...(action.learn ?? []).map((each) => `learner ${selectorWords(each)}`),
       ].join(' ');
     default:
       return `${action.type} ${nodes.join(' ')}`;

@@ -8,10 +8,11 @@ import type { Summary } from '../../kinds.ts';
 import { shownRuns } from '../../studies/excluded-runs.ts';
 import { SHOWN_FIGURES } from './run-table.ts';
 
-export function renderNotes(summaries: readonly Summary[], width: number): string {
+/** explained: with what the marks in the table mean. */
+export function renderNotes(summaries: readonly Summary[], width: number, explained = true): string {
   const groups = groupsOf(summaries);
   const lines = [...groups.flatMap(verdictLines), ...groups.flatMap(measurementLines), ...warningLines(groups)];
-  return [...new Set([...lines, ...legend(groups)])].map((line) => wrapped(line, width)).join('\n');
+  return [...new Set([...lines, ...(explained ? legend(groups) : [])])].map((line) => wrapped(line, width)).join('\n');
 }
 
 /** 'raft on sim, run 2'. */

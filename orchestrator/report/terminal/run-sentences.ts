@@ -54,7 +54,8 @@ function worstOutage({ runs }: Group): string {
   const middle = lowerMedian([...worst].sort((a, b) => a.outageMs - b.outageMs));
   if (middle === undefined) return '';
   const { outageMs, steadyMs, fault, nodes } = middle;
-  const cause = `the ${fault}${nodes.length === 1 ? ` of ${nodes[0]}` : ''}`;
+  const name = fault === 'transfer-leader' ? 'hand-over' : fault;
+  const cause = `the ${name}${nodes.length === 1 ? ` of ${nodes[0]}` : ''}`;
   return outageMs > OUTAGE_FACTOR * (steadyMs ?? 0)
     ? `; ${cause} stopped it for ${duration(outageMs)}`
     : `; ${cause} did not stop it`;

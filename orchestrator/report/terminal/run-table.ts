@@ -56,6 +56,9 @@ function columnsFor(plans: readonly Plan[]): readonly Column[] {
   return [
     safetyColumn,
     figureColumn([when, 'p50 ms'], 'steady.p50', 0),
+    ...(plans.some(({ readsDiffer }) => readsDiffer === true)
+      ? [figureColumn(['reads', 'p50 ms'], 'reads.p50', 0), figureColumn(['writes', 'p50 ms'], 'writes.p50', 0)]
+      : []),
     figureColumn([when, 'p99 ms'], 'steady.p99', 3),
     figureColumn(['optimum', 'p50 ms'], 'optimum.p50', 1),
     figureColumn(['p50 /', 'optimum'], 'optimum.ratio', 5, (value) => value.toFixed(3)),

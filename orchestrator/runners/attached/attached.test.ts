@@ -11,8 +11,11 @@ import { runLab } from '../../../test/lab-in-process.ts';
 const folder = mkdtempSync(join(tmpdir(), 'lab-attached-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** A register for each path. forgets: it keeps only the first write of each. */
-async function served(forgets: boolean, measure: (port: number, values: Map<string, string>) => Promise<void>) {
+/**
+ * A register for each path. confused: it answers every read with the value of another key. Unlike a stale read, that
+ * is wrong however the commands overlap, and on a busy machine all of them do.
+ */
+async function served(confused: boolean, measure: (port: number, values: Map<string, string>) => Promise<void>) {
   const values = new Map([['/kv/k1', 'before']]);
   const server = createServer((request, response) => {
     const { method = '', url = '' } = request;
@@ -21,8 +24,8 @@ async function served(forgets: boolean, measure: (port: number, values: Map<stri
       body += part.toString();
     });
     request.on('end', () => {
-      if (method === 'PUT' && !(forgets && values.has(url))) values.set(url, body);
-      const value = method === 'GET' ? values.get(url) : '';
+      if (method === 'PUT') values.set(url, body);
+      const value = method === 'GET' ? values.get(confused ? '/kv/k1' : url) : '';
       response.statusCode = value === undefined ? 404 : 200;
       response.end(value);
     });
@@ -40,9 +43,9 @@ async function served(forgets: boolean, measure: (port: number, values: Map<stri
 
 test.each([
   ['right answers', false, 0],
-  ['lost writes', true, 1],
-])('%s', async (_what, forgets, exit) => {
-  await served(forgets, async (port, values) => {
+  ['wrong answers', true, 1],
+])('%s', async (_what, confused, exit) => {
+  await served(confused, async (port, values) => {
     const client =
       `{ kind: http, put: { request: "PUT /kv/{key}", body: "{value}" }, ` +
       `get: { request: "GET /kv/{key}", absent: 404 } }`;
@@ -55,11 +58,11 @@ test.each([
       '--set',
       'run.measure=1s',
       '--set',
-      'load.timeout=1s',
+      'load.timeout=20s',
     ];
     const { code, stdout, stderr } = await runLab(folder, ['run', '--attach', 'mine.yaml', ...short]);
     expect([0, 2].includes(code) ? 0 : code, stdout + stderr).toBe(exit);
-    expect(stdout).toMatch(forgets ? /^mine +attached +VIOLATED/im : /^mine +attached +ok/m);
+    expect(stdout).toMatch(confused ? /^mine +attached +VIOLATED/im : /^mine +attached +ok/m);
     expect(values.get('/kv/k1')).toBe('before');
     expect(values.size).toBeGreaterThan(1);
   });

@@ -35,6 +35,8 @@ export type LoadSetup = {
   readonly sources: { readonly [region: string]: string } | null;
   /** What the nodes ask clients for; null: nothing. */
   readonly token: string | null;
+  /** Signs requests over UDP; absent: they need no signature, or there are none. */
+  readonly secret?: string;
   /** Where the members of a system listen for its own clients. */
   readonly addresses?: { readonly [node: NodeId]: string };
   /** Keeps the keys of the run apart from what a system holds already. Absent: it was empty. */

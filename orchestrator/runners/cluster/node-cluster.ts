@@ -104,7 +104,8 @@ export class NodeCluster implements Cluster {
     this.#plan = plan;
     this.#setup = setup;
     this.#backend = backend;
-    this.load = backend.load;
+    const { load, secret } = backend;
+    this.load = plan.load.path === 'udp' && secret !== null ? { ...load, secret } : load;
     this.#nodes = new Map(
       backend.nodes.map((location) => [
         location.id,
@@ -248,7 +249,10 @@ export class NodeCluster implements Cluster {
     const child = this.#takeAway(state, 'keep');
     if (child === null) return null;
     child.signal('SIGTERM');
+    // A leader hands over first. A second signal ends its wait for the next one.
+    const late = setTimeout(() => child.signal('SIGTERM'), graceMs / 2);
     const { signal } = await endWithin(child, graceMs);
+    clearTimeout(late);
     if (signal === 'SIGKILL') state.kept = 'lose-unsynced';
     return child.pid;
   }
@@ -362,9 +366,10 @@ export class NodeCluster implements Cluster {
     const children = [...this.#nodes.values()].flatMap((state) => state.child ?? []);
     for (const state of this.#nodes.values()) {
       if (state.paused) this.thaw(state.id);
+      // Nobody is left to take over: SIGINT lets leaders end at once. A node that still starts may ignore it.
+      state.child?.signal(state.ready ? 'SIGINT' : 'SIGTERM');
       state.child = null;
     }
-    for (const child of children) child.signal('SIGTERM');
     await Promise.all(children.map((child) => endWithin(child, GRACE_MS)));
     // A node that was still starting when another one failed has left its file.
     for (const state of this.#nodes.values()) rmSync(configFile(state), { force: true });

@@ -1,7 +1,8 @@
 // A container of the lab in the terms of Docker's API: it has no rights beyond its task, and ends with the lab. Only
 // programs of others can write its root.
 
-import type { ContainerSpec, Limits } from './specs.ts';
+import { USUAL_SOCKET } from './endpoint.ts';
+import type { AgentSpec, ContainerSpec, Limits } from './specs.ts';
 
 /** The period, in microseconds, in which a container gets its share of the processors. */
 const CPU_PERIOD_US = 100_000;
@@ -9,6 +10,9 @@ const CPU_PERIOD_US = 100_000;
 const NO_QUOTA = -1;
 /** The size of /tmp in a container, whose root cannot be written. */
 const TMP_BYTES = 16 << 20;
+/** The lab holds the input of a container: it ends when the lab does, however that happens. */
+const ATTACHED = { OpenStdin: true, StdinOnce: true, AttachStdin: true, AttachStdout: true, AttachStderr: true };
+const AGENT_LIMITS = { Memory: 2 ** 31, PidsLimit: 1_024 };
 
 /** The options that create a container. */
 export function containerOptions(spec: ContainerSpec): object {
@@ -22,12 +26,7 @@ export function containerOptions(spec: ContainerSpec): object {
     Env: Object.entries(env).map((entry) => entry.join('=')),
     User: user,
     Labels: { ...labels },
-    // The lab holds its input: it ends when the lab does, however that happens.
-    OpenStdin: true,
-    StdinOnce: true,
-    AttachStdin: true,
-    AttachStdout: true,
-    AttachStderr: true,
+    ...ATTACHED,
     ...(joined ? {} : { Hostname: name }),
     ...(connected
       ? {
@@ -51,6 +50,38 @@ export function containerOptions(spec: ContainerSpec): object {
       PidsLimit: limits.pids,
       // For `docker logs` while it runs; the lab reads the output itself.
       LogConfig: { Type: 'json-file', Config: { 'max-size': '1m' } },
+    },
+  };
+}
+
+export function agentOptions(spec: AgentSpec): object {
+  const { name, image, command, labels, env, socket, volumes, network, entersNetworks } = spec;
+  return {
+    name,
+    Image: image,
+    Cmd: command,
+    Env: Object.entries(env).map((entry) => entry.join('=')),
+    User: '0:0',
+    Labels: { ...labels },
+    ...ATTACHED,
+    HostConfig: {
+      NetworkMode: network,
+      ...(entersNetworks ? { PidMode: 'host' } : {}),
+      CapDrop: ['ALL'],
+      // It gives files to the user of the nodes, and reads theirs.
+      CapAdd: ['CHOWN', 'DAC_OVERRIDE', ...(entersNetworks ? ['SYS_ADMIN', 'SYS_PTRACE', 'NET_ADMIN'] : [])],
+      // SELinux would keep it from the socket.
+      SecurityOpt: ['no-new-privileges', 'label=disable'],
+      ReadonlyRootfs: true,
+      Mounts: [
+        { Type: 'bind', Source: socket, Target: USUAL_SOCKET },
+        ...volumes.map(({ name, inside }) => ({ Type: 'volume', Source: name, Target: inside })),
+      ],
+      ...AGENT_LIMITS,
+      // Its second life removes what the first has left, also after a restart of the daemon.
+      RestartPolicy: { Name: 'unless-stopped' },
+      // Results and forwarded connections are not for the daemon's log.
+      LogConfig: { Type: 'none' },
     },
   };
 }

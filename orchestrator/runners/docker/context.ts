@@ -1,6 +1,6 @@
 // Makes the build context of the nodes' image: all modules that a node and the load generator import, directly or not,
 // and the packages that these need. Nothing else of the checkout gets in, and the same files always give the same
-// bytes.
+// bytes. The agent's image is made in the same way, on top of that of the nodes.
 
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
@@ -22,6 +22,14 @@ const PROGRAMS = [
   'orchestrator/runners/systems/observer.ts',
 ];
 const ENTRIES = [...PROGRAMS, OWN_NAME_MODULE];
+export const AGENT_PROGRAM = 'orchestrator/runners/agent/main.ts';
+/** Outside its container the agent ends at once, and its compiled code is kept for faster starts. */
+const AGENT_DOCKERFILE = `ARG BASE
+FROM \${BASE}
+USER 0:0
+COPY lab /lab
+RUN node ${inside(modulePath(AGENT_PROGRAM))} && node --eval "require('dockerode')"
+`;
 const INSIDE = 'lab';
 const CODE = /(?<!\.test)\.(js|cjs|mjs|json|wasm)$/;
 /** Folders of a package from which nothing is imported. */
@@ -46,7 +54,7 @@ export function importsOf(source: string): readonly string[] {
 }
 
 /** Follows the imports of these modules. packages: one module that imports each package. */
-function follow(entries: readonly string[]): Imports {
+function follow(entries: readonly string[], withThreads = true): Imports {
   const modules = new Set<string>();
   const started = new Set(PROGRAMS.map((program) => modulePath(program)));
   const packages = new Map<string, string>();
@@ -56,7 +64,7 @@ function follow(entries: readonly string[]): Imports {
     modules.add(file);
     if (file.endsWith('.json')) continue;
     const source = readFileSync(file, 'utf8');
-    for (const [, module = ''] of source.matchAll(STARTED)) {
+    for (const [, module = ''] of withThreads ? source.matchAll(STARTED) : []) {
       started.add(modulePath(module));
       waiting.push(modulePath(module));
     }
@@ -69,7 +77,7 @@ function follow(entries: readonly string[]): Imports {
 }
 
 /** '@noble/hashes/sha2.js' belongs to '@noble/hashes'. */
-function packageOf(name: string): string {
+export function packageOf(name: string): string {
   return name
     .split('/')
     .slice(0, name.startsWith('@') ? 2 : 1)
@@ -94,18 +102,11 @@ function offered(): readonly string[] {
 
 type Package = { readonly folder: string; readonly inside: string; readonly version: string };
 
-/** Looks for a package as Node.js does from this folder. */
-function findPackage(name: string, from: string): string {
-  for (let folder = from; ; folder = dirname(folder)) {
-    const found = join(folder, 'node_modules', name);
-    if (existsSync(join(found, 'package.json'))) return found;
-    if (dirname(folder) === folder)
-      throw new LabError(
-        'machine-lacks',
-        `the package ${name}, which the nodes' image needs, is not installed`,
-        'run npm ci',
-      );
-  }
+/** Looks for a package as Node.js does from this folder; null: it is not installed. */
+export function findPackage(name: string, from: string): string | null {
+  const found = join(from, 'node_modules', name);
+  if (existsSync(join(found, 'package.json'))) return found;
+  return dirname(from) === from ? null : findPackage(name, dirname(from));
 }
 
 /** These packages and all that they depend on. A package that lies below another one stays there. */
@@ -113,6 +114,12 @@ function packagesOf(wanted: ReadonlyMap<string, string>): readonly Package[] {
   const found = new Map<string, Package>();
   const add = (name: string, from: string, above: Package | null): void => {
     const folder = findPackage(name, from);
+    if (folder === null)
+      throw new LabError(
+        'machine-lacks',
+        `the package ${name}, which the lab's image needs, is not installed`,
+        'run npm ci',
+      );
     if (found.has(folder)) return;
     const { version, dependencies = {} } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as {
       readonly version: string;
@@ -142,7 +149,6 @@ function inside(file: string): string {
 /** Throws a LabError when a package is missing. */
 export function readContext(): Context {
   const { modules, started, packages } = follow([...ENTRIES.map((entry) => modulePath(entry)), ...offered()]);
-  const entryOf = (path: string, file: string): TarEntry => ({ path, bytes: readFileSync(file) });
   // Programs are started instead of imported. They end at once, because they get no configuration.
   const loadAll = [
     ...[...modules]
@@ -154,14 +160,27 @@ export function readContext(): Context {
       .map((file) => `spawnSync(process.execPath, ['${inside(file)}'], { timeout: ${MOST_START_MS} });\n`)
       .sort(),
   ].join('');
-  const own: readonly TarEntry[] = [
-    ...[...modules].map((file) => entryOf(`${INSIDE}/${inside(file)}`, file)),
+  return contextOf({ modules, packages }, [
     entryOf(`${INSIDE}/package.json`, join(PACKAGE_ROOT, 'package.json')),
     entryOf('Dockerfile', join(PACKAGE_ROOT, 'node/host/Dockerfile')),
     { path: `${INSIDE}/load-all.mjs`, bytes: Buffer.from(loadAll) },
     // docker-compose.yml starts this file, which has the same name in a checkout and in an installed package.
     { path: `${INSIDE}/compose.mjs`, bytes: Buffer.from(`import './${inside(modulePath(COMPOSE))}';\n`) },
-  ].sort(byPath);
+  ]);
+}
+
+export function readAgentContext(): Context {
+  return contextOf(follow([modulePath(AGENT_PROGRAM)], false), [
+    { path: 'Dockerfile', bytes: Buffer.from(AGENT_DOCKERFILE) },
+  ]);
+}
+
+function entryOf(path: string, file: string): TarEntry {
+  return { path, bytes: readFileSync(file) };
+}
+
+function contextOf({ modules, packages }: Omit<Imports, 'started'>, more: readonly TarEntry[]): Context {
+  const own = [...[...modules].map((file) => entryOf(`${INSIDE}/${inside(file)}`, file)), ...more].sort(byPath);
   const needed = packagesOf(packages);
   const hash = createHash('sha256');
   for (const { path, bytes } of own) hash.update(`${path}\0${bytes.length}\0`).update(bytes);

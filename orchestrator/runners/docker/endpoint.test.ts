@@ -33,6 +33,13 @@ test('DOCKER_HOST is a socket or an address', () => {
   });
 });
 
+test.each([
+  ['ssh://far', { host: 'far', port: '', socket: '/var/run/docker.sock' }],
+  ['ssh://me@[::1]:2222/run/user/7/docker.sock', { host: 'me@::1', port: '2222', socket: '/run/user/7/docker.sock' }],
+])('%s is a login and a socket there', (url, ssh) => {
+  expect(findEndpoint({ DOCKER_HOST: url }, home).connection).toEqual({ ssh });
+});
+
 test('the context in use counts, with its certificates, but DOCKER_HOST goes first', () => {
   context('mine', 'tcp://127.0.0.1', true);
   writeFileSync(join(home, '.docker/config.json'), '{"currentContext":"mine"}');
@@ -52,7 +59,8 @@ test('DOCKER_CONTEXT goes before the context in use; `default` means no context'
 });
 
 test.each([
-  [{ DOCKER_HOST: 'ssh://somewhere' }, 'DOCKER_HOST names "ssh://somewhere"'],
+  [{ DOCKER_HOST: 'ssh://-v' }, 'DOCKER_HOST names "ssh://-v"'],
+  [{ DOCKER_HOST: 'ssh://me:secret@far' }, 'DOCKER_HOST names "ssh://me:…@far"'],
   [{ DOCKER_HOST: 'unix://' }, 'DOCKER_HOST names "unix://"'],
   [{ DOCKER_CONTEXT: 'gone' }, 'no Docker context called gone'],
   [

@@ -2,16 +2,19 @@
 // usual sockets. dockerode itself knows only DOCKER_HOST.
 
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { LabError } from '../../errors.ts';
 
+/** host: with its user, if it has one. port: '' leaves it to the configuration of ssh. socket: on that machine. */
+export type SshTarget = { readonly host: string; readonly port: string; readonly socket: string };
 export type Endpoint = {
   /** As a user would write it: 'unix:///var/run/docker.sock'. */
   readonly url: string;
   readonly connection:
     | { readonly socketPath: string }
+    | { readonly ssh: SshTarget }
     | {
         readonly protocol: 'http' | 'https';
         readonly host: string;
@@ -24,17 +27,43 @@ export type Endpoint = {
 type Variables = { readonly [name: string]: string | undefined };
 type Found = { readonly url: string; readonly from: string; readonly certificates: string | null };
 
+export const USUAL_SOCKET = '/var/run/docker.sock';
+/** Neither part begins with a dash, which ssh would take for an option. */
+const SSH = /^ssh:\/\/(\w[\w.-]*@)?(?:(\w[\w.-]*)|\[([\da-f:]+)\])(?::(\d{1,5}))?(?:\/|(\/[\w./-]+))?$/i;
 const TLS_PORT = 2376;
 const PLAIN_PORT = 2375;
 
 /** Throws a LabError for an address or a context that cannot be used. */
 export function findEndpoint(env: Variables = process.env, home: string = homedir()): Endpoint {
   const found = named(env, home) ?? {
-    url: `unix://${usualSocket(env, home)}`,
+    url: `unix://${usualSockets(env, home)[0] ?? USUAL_SOCKET}`,
     from: 'the usual place',
     certificates: null,
   };
   return endpointOf(found);
+}
+
+/** Whether the address alone says that the daemon is on another machine. */
+export function isRemote({ connection }: Endpoint): boolean {
+  return 'ssh' in connection || ('host' in connection && !/^(localhost|127\.[\d.]+|\[::1\])$/.test(connection.host));
+}
+
+/** The names of the user's contexts, without `default`. One that cannot be read has no name. */
+export function contextNames(): readonly string[] {
+  const folder = join(configFolder(process.env, homedir()), 'contexts', 'meta');
+  return (existsSync(folder) ? readdirSync(folder) : [])
+    .flatMap((id) => {
+      try {
+        return (readJson(join(folder, id, 'meta.json')) as { readonly Name?: string }).Name ?? [];
+      } catch {
+        return [];
+      }
+    })
+    .sort();
+}
+
+function configFolder(env: Variables, home: string): string {
+  return env['DOCKER_CONFIG'] ?? join(home, '.docker');
 }
 
 function named(env: Variables, home: string): Found | null {
@@ -47,7 +76,7 @@ function named(env: Variables, home: string): Found | null {
       certificates: secured ? (env['DOCKER_CERT_PATH'] ?? join(home, '.docker')) : null,
     };
   }
-  const folder = env['DOCKER_CONFIG'] ?? join(home, '.docker');
+  const folder = configFolder(env, home);
   const context = env['DOCKER_CONTEXT'] || currentContext(join(folder, 'config.json'));
   return context === null || context === 'default' ? null : contextOf(context, join(folder, 'contexts'));
 }
@@ -88,24 +117,23 @@ function contextOf(name: string, folder: string): Found {
   };
 }
 
-function usualSocket(env: Variables, home: string): string {
+/** The sockets that exist where daemons of this machine usually listen. */
+export function usualSockets(env: Variables = process.env, home: string = homedir()): readonly string[] {
   const rootless = env['XDG_RUNTIME_DIR'] === undefined ? [] : [join(env['XDG_RUNTIME_DIR'], 'docker.sock')];
-  const usual = '/var/run/docker.sock';
-  return (
-    [usual, ...rootless, join(home, '.docker/run/docker.sock'), join(home, '.docker/desktop/docker.sock')].find(
-      (path) => existsSync(path),
-    ) ?? usual
-  );
+  const desktop = [join(home, '.docker/run/docker.sock'), join(home, '.docker/desktop/docker.sock')];
+  return [USUAL_SOCKET, ...rootless, ...desktop].filter((path) => existsSync(path));
 }
 
 function endpointOf({ url, from, certificates }: Found): Endpoint {
   if (url.startsWith('unix:///')) return { url, connection: { socketPath: url.slice('unix://'.length) } };
+  const [ssh, user = '', name, address, port = '', socket = USUAL_SOCKET] = SSH.exec(url) ?? [];
+  if (ssh !== undefined) return { url, connection: { ssh: { host: `${user}${name ?? address}`, port, socket } } };
   const parsed = URL.canParse(url) ? new URL(url) : null;
   if (parsed === null || !['tcp:', 'http:', 'https:'].includes(parsed.protocol) || parsed.hostname === '') {
     throw new LabError(
       'machine-lacks',
-      `${from} names ${JSON.stringify(url)}, which the lab cannot use`,
-      'it takes a daemon of this machine, as unix:///path or tcp://127.0.0.1:port',
+      `${from} names ${JSON.stringify(url.replace(/:[^/]*@/, ':…@'))}, which the lab cannot use`,
+      'it takes unix:///path, tcp://host:port and ssh://user@host:port, without a password',
     );
   }
   const secured = certificates !== null || parsed.protocol === 'https:';

@@ -10,12 +10,13 @@ import type Docker from 'dockerode';
 import { LabError } from '../../errors.ts';
 import { http } from '../builtin-http.ts';
 import { callDaemon, unless } from './call.ts';
-import { containerOptions, limitOptions } from './container-options.ts';
+import { agentOptions, containerOptions, limitOptions } from './container-options.ts';
 import { type Endpoint, findEndpoint } from './endpoint.ts';
-import { dockerFailure, statusOf } from './failure.ts';
+import { dockerFailure, isConnectionLost, statusOf } from './failure.ts';
 import { ImageStore } from './image-store.ts';
 import { DaemonPresence } from './presence.ts';
-import type { ContainerLife, ContainerSpec, Labels, Limits, NetworkSpec, VolumeSpec } from './specs.ts';
+import type { AgentSpec, ContainerLife, ContainerSpec, Labels, Limits, NetworkSpec, VolumeSpec } from './specs.ts';
+import { openTunnel, socketRefusal } from './ssh-tunnel.ts';
 import { drain, type Heard, type OpenedCommand } from './streams.ts';
 
 /** Containers that start together wait for each other, several seconds each on a slow machine. */
@@ -28,19 +29,30 @@ const NOT_PAUSED = /is not (paused|running)/;
 const NOT_FROZEN = /unable to freeze/;
 const PAUSE_ATTEMPTS = 5;
 const OLDEST_API = 1.41;
-type Labelled = { readonly id: string; readonly name: string; readonly labels: Labels };
+/** state: of a container, such as 'created' or 'running'. */
+export type Labelled = { readonly id: string; readonly name: string; readonly labels: Labels; readonly state?: string };
+/** Says under which path the daemon finds what a container is to mount. */
+type HostPath = (path: string) => string;
 
 /** Finds the daemon and asks for its version. Rejects with a LabError. */
-export async function connectDocker({ url, connection }: Endpoint = findEndpoint()): Promise<Engine> {
-  const local = 'socketPath' in connection;
+export async function connectDocker(
+  endpoint: Endpoint = findEndpoint(),
+  hostPath: HostPath = (path) => path,
+): Promise<Engine> {
+  const { url, connection } = endpoint;
   // This finds out quickly that there is no Docker, before its client is loaded.
-  if (local) examineSocket(connection.socketPath, url);
-  const { default: Dockerode } = await import('dockerode');
-  const engine = new Engine(
-    new Dockerode(local ? ({ ...connection, agent: new CallAgent() } as object) : connection),
-    url,
-  );
-  await engine.checkVersion();
+  if ('socketPath' in connection) examineSocket(connection.socketPath, url);
+  const [direct, { default: Dockerode }] = await Promise.all([
+    'ssh' in connection ? openTunnel(connection.ssh).then((socketPath) => ({ socketPath })) : connection,
+    import('dockerode'),
+  ]);
+  // dockerode takes from DOCKER_HOST whatever is not named here.
+  const options: object =
+    'socketPath' in direct ? { ...direct, host: undefined, protocol: 'http', agent: new CallAgent() } : direct;
+  const engine = new Engine(new Dockerode(options), endpoint, hostPath);
+  await engine.checkVersion().catch((error: LabError) => {
+    throw 'ssh' in connection && isConnectionLost(error.cause) ? socketRefusal(connection.ssh) : error;
+  });
   return engine;
 }
 
@@ -68,8 +80,10 @@ class CallAgent extends http.Agent {
 
 export class Engine {
   readonly url: string;
+  readonly endpoint: Endpoint;
   readonly images: ImageStore;
   readonly #docker: Docker;
+  readonly #hostPath: HostPath;
   readonly #presence = new DaemonPresence(() =>
     this.#call(
       'listening to it',
@@ -78,10 +92,12 @@ export class Engine {
     ),
   );
 
-  constructor(docker: Docker, url: string) {
+  constructor(docker: Docker, endpoint: Endpoint, hostPath: HostPath) {
     this.#docker = docker;
-    this.url = url;
-    this.images = new ImageStore(docker, url, () => this.checkVersion());
+    this.#hostPath = hostPath;
+    this.endpoint = endpoint;
+    this.url = endpoint.url;
+    this.images = new ImageStore(docker, this.url, () => this.checkVersion());
   }
 
   async checkVersion(): Promise<void> {
@@ -94,6 +110,10 @@ export class Engine {
       );
   }
 
+  async ping(): Promise<void> {
+    await this.#call('answering a ping', () => this.#docker.ping());
+  }
+
   /**
    * rootless: root in a container is the user who runs the daemon; remapped: users inside have other ids than outside.
    */
@@ -102,10 +122,12 @@ export class Engine {
     readonly rootless: boolean;
     readonly remapped: boolean;
     readonly cgroup: string;
+    readonly desktop: boolean;
   }> {
     const info = (await this.#call('asking what it is', () => this.#docker.info())) as {
       readonly ServerVersion: string;
       readonly SecurityOptions?: readonly string[];
+      readonly OperatingSystem?: string;
       readonly CgroupVersion?: string;
     };
     const has = (name: string) => info.SecurityOptions?.includes(`name=${name}`) === true;
@@ -114,6 +136,7 @@ export class Engine {
       rootless: has('rootless'),
       remapped: has('userns'),
       cgroup: info.CgroupVersion ?? '1',
+      desktop: info.OperatingSystem?.includes('Docker Desktop') === true,
     };
   }
 
@@ -174,10 +197,24 @@ export class Engine {
 
   /** Returns its id. */
   async createContainer(spec: ContainerSpec): Promise<string> {
-    const { id } = await this.#call(`creating the container ${spec.name}`, (abortSignal) =>
-      this.#docker.createContainer({ ...containerOptions(spec), abortSignal }),
+    const mounts = spec.mounts.map((mount) => ({ ...mount, host: this.#hostPath(mount.host) }));
+    return this.#create(spec.name, containerOptions({ ...spec, mounts }));
+  }
+
+  async createAgent(spec: AgentSpec): Promise<void> {
+    await this.#create(spec.name, agentOptions(spec));
+  }
+
+  async #create(name: string, options: object): Promise<string> {
+    const { id } = await this.#call(`creating the container ${name}`, (abortSignal) =>
+      this.#docker.createContainer({ ...options, abortSignal }),
     );
     return id;
+  }
+
+  /** Where the daemon's machine has what a container mounts, by the path inside. */
+  async mountsOf(id: string): Promise<{ readonly [inside: string]: string }> {
+    return Object.fromEntries((await this.#inspect(id)).Mounts.map(({ Destination, Source }) => [Destination, Source]));
   }
 
   async start(id: string, name: string, heard: Heard): Promise<ContainerLife> {
@@ -313,10 +350,11 @@ export class Engine {
         ]),
     );
     return {
-      containers: containers.map(({ Id, Names, Labels }) => ({
+      containers: containers.map(({ Id, Names, Labels, State }) => ({
         id: Id,
         name: (Names[0] ?? Id).replace(/^\//, ''),
         labels: Labels,
+        state: State,
       })),
       volumes: volumes.map(({ Name, Labels }) => ({ id: Name, name: Name, labels: Labels ?? {} })),
       networks: networks.map(({ Id, Name, Labels }) => ({ id: Id, name: Name, labels: Labels ?? {} })),

@@ -33,10 +33,20 @@ export const CANNOT_PULL = new RegExp(
   'i',
 );
 
+/** What Docker reports when its machine lacks a path that a container is to mount. */
+export const NO_SOURCE = /bind source path does not exist|mounts denied/i;
+
 const RULES: readonly Rule[] = [
   {
+    when: (text, code) => /CERT|SSL|TLS|SIGNATURE|EPROTO/.test(code) || /HTTP request to an HTTPS server/.test(text),
+    code: 'machine-lacks',
+    message: ({ url }, text) =>
+      `TLS with the Docker daemon at ${url} fails: ${/SSL routines:\w*:([^:]+)/.exec(text)?.[1] ?? text}`,
+    hint: 'set DOCKER_TLS_VERIFY=1, and DOCKER_CERT_PATH to the folder of ca.pem, cert.pem and key.pem for this daemon',
+  },
+  {
     when: (_text, code) =>
-      ['ENOENT', 'ECONNREFUSED', 'ENOTFOUND', 'EHOSTUNREACH', 'ENETUNREACH', 'ETIMEDOUT'].includes(code),
+      ['ENOENT', 'ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'EHOSTUNREACH', 'ENETUNREACH', 'ETIMEDOUT'].includes(code),
     code: 'machine-lacks',
     message: ({ url }) => `no Docker daemon answers at ${url}`,
     hint:

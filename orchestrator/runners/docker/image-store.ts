@@ -116,6 +116,15 @@ export class ImageStore {
     });
   }
 
+  /** Takes an image from another daemon. */
+  async copy(reference: string, from: ImageStore): Promise<void> {
+    const doing = `copying the image ${reference}`;
+    await this.#upload(doing, async (abortSignal) => {
+      const archive = await from.#docker.getImage(reference).get();
+      await this.#follow(doing, await this.#docker.loadImage(archive, { abortSignal } as object), () => undefined);
+    });
+  }
+
   /** Reads the records that a long call sends. Rejects when one of them reports a failure. */
   #follow(doing: string, stream: NodeJS.ReadableStream, onLine: (line: string) => void): Promise<void> {
     const log = new DaemonLog(doing, onLine);

@@ -1,10 +1,10 @@
 // Builds the image of the nodes, once for each build context and base. The tag is a hash of both, so that later runs
-// find the image again.
+// find the image again. So it is with the image of the agent, whose base is that of the nodes.
 
 import { LabError } from '../../errors.ts';
 import { shortHash } from '../short-hash.ts';
 import { findLocalBase, makeLocalBase } from './base.ts';
-import { readContext } from './context.ts';
+import { type Context, readAgentContext, readContext } from './context.ts';
 import type { Engine } from './engine.ts';
 import { containerUser } from './shared-files.ts';
 import type { Image } from './specs.ts';
@@ -16,6 +16,9 @@ const OWN_TAG = new RegExp(`^${REPOSITORY}:[0-9a-f]{12}$`);
 /** A label with the hash of the build context, which finds an image whatever its base. */
 const CONTEXT_LABEL = 'consensus-lab.context';
 const BASE_LABEL = 'consensus-lab.base';
+const AGENT_REPOSITORY = 'consensus-lab-agent';
+const AGENT_TAG = new RegExp(`^${AGENT_REPOSITORY}:[0-9a-f]{12}$`);
+const AGENT_LABEL = 'consensus-lab.agent-context';
 const BYTES_PER_MB = 1e6;
 
 /**
@@ -64,12 +67,29 @@ export async function ensureNodeImage(engine: Engine, wanted: WantedBase, report
   return describe(built, true);
 }
 
+/** Returns the tag of the agent's image for the present sources, and builds it when there is none. */
+export async function ensureAgentImage(engine: Engine, nodeImage: string, report: Report): Promise<string> {
+  const { archive, hash } = readAgentContext();
+  const tag = `${AGENT_REPOSITORY}:${shortHash(`${hash} ${nodeImage}`)}`;
+  if ((await engine.images.find(tag)) === null)
+    await engine.images.build(
+      { context: await archive(), tag, args: { BASE: nodeImage }, labels: { [AGENT_LABEL]: hash } },
+      report,
+    );
+  return tag;
+}
+
+/** The id of an image of the nodes, for whatever sources; null: none was built. */
+export async function anyNodeImage(engine: Engine): Promise<string | null> {
+  return (await ownImages(engine, CONTEXT_LABEL))[0]?.id ?? null;
+}
+
 /**
  * The images that the lab has built, the newest first. An image that somebody has derived from one has the same labels,
  * but no tag of the lab.
  */
-async function ownImages(engine: Engine, label: string): Promise<readonly Image[]> {
-  return (await engine.images.labelled(label)).filter(({ tags }) => tags.some((tag) => OWN_TAG.test(tag)));
+async function ownImages(engine: Engine, label: string, own = OWN_TAG): Promise<readonly Image[]> {
+  return (await engine.images.labelled(label)).filter(({ tags }) => tags.some((tag) => own.test(tag)));
 }
 
 function describe({ id, tags, labels, bytes }: Image, built: boolean): NodeImage {
@@ -108,12 +128,25 @@ async function baseOf(engine: Engine, name: string): Promise<Base> {
  * that fits the present sources, that a container uses, or that has another name, which lab up gives.
  */
 export async function earlierImages(engine: Engine): Promise<readonly string[]> {
-  const [, ...older] = await ownImages(engine, CONTEXT_LABEL);
+  return [
+    ...(await earlier(engine, AGENT_TAG, { [CONTEXT_LABEL]: readContext, [AGENT_LABEL]: readAgentContext })),
+    ...(await earlier(engine, OWN_TAG, { [CONTEXT_LABEL]: readContext })),
+  ];
+}
+
+/** contexts: what such an image is built from, by the label that has its hash. */
+async function earlier(
+  engine: Engine,
+  own: RegExp,
+  contexts: { readonly [label: string]: () => Context },
+): Promise<readonly string[]> {
+  const [, ...older] = await ownImages(engine, CONTEXT_LABEL, own);
   if (older.length === 0) return [];
-  const { hash } = readContext();
+  const present = Object.entries(contexts).map(([label, read]) => ({ label, hash: read().hash }));
   const used = await engine.images.inUse();
   const unused = older.filter(
-    ({ id, tags, labels }) => !used.has(id) && labels[CONTEXT_LABEL] !== hash && tags.every((tag) => OWN_TAG.test(tag)),
+    ({ id, tags, labels }) =>
+      !used.has(id) && present.some(({ label, hash }) => labels[label] !== hash) && tags.every((tag) => own.test(tag)),
   );
   return unused.flatMap(({ tags }) => tags);
 }

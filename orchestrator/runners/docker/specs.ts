@@ -32,6 +32,17 @@ export type ContainerSpec = {
    */
   readonly foreign?: { readonly folder: string; readonly endsWith?: string };
 };
+/** The one container that can use the daemon. */
+export type AgentSpec = Pick<ContainerSpec, 'name' | 'image' | 'command' | 'labels'> & {
+  readonly env: { readonly [name: string]: string };
+  /** The socket of the daemon, as the daemon's machine has it. */
+  readonly socket: string;
+  /** A volume without a name is removed with the container. */
+  readonly volumes: readonly { readonly name?: string; readonly inside: string }[];
+  readonly network: 'none' | 'host';
+  /** Whether it sees the processes of the machine, and may enter their networks. */
+  readonly entersNetworks: boolean;
+};
 export type NetworkSpec = {
   readonly name: string;
   readonly subnet: string;

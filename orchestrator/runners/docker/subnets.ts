@@ -3,6 +3,7 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { LabError } from '../../errors.ts';
+import { ownAgent } from './owner.ts';
 
 /** A block of IPv4 addresses. bits: the length of its prefix. */
 export type Block = { readonly first: number; readonly bits: number };
@@ -12,7 +13,8 @@ const RUN_BITS = 21;
 /** The first address of plans, which hold addresses as netns/layout.ts lays them out. */
 const PLAN_FIRST = toNumber('198.18.0.0');
 const WIDEST_BITS = 8;
-const ROUTES = '/proc/net/route';
+/** An agent has a network of its own, but may see the first process of its machine. */
+const ROUTES = ownAgent() === undefined ? '/proc/net/route' : '/proc/1/net/route';
 
 function toNumber(address: string): number {
   return address.split('.').reduce((number, byte) => number * 256 + Number(byte), 0);

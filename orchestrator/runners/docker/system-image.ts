@@ -1,5 +1,5 @@
 // The image that the members of a system run in. Nothing is pulled by itself: an image of others can be large, and its
-// name may be a guess.
+// name may be a guess. A daemon on another machine gets it from a daemon of this one.
 
 import { randomBytes } from 'node:crypto';
 import { LabError } from '../../errors.ts';
@@ -7,8 +7,10 @@ import type { Plan } from '../../kinds.ts';
 import type { SystemSpec } from '../../systems/spec.ts';
 import type { SystemOptions } from '../../systems/system.ts';
 import { firstWords } from '../lines.ts';
+import { findEndpoint, isRemote, usualSockets } from './endpoint.ts';
 import { connectDocker, type Engine } from './engine.ts';
 import { labelsOf } from './owner.ts';
+import { tellProgress } from './progress.ts';
 import { containerUser } from './shared-files.ts';
 import type { Image, Limits } from './specs.ts';
 import { collect } from './streams.ts';
@@ -30,13 +32,25 @@ export async function findSystemImage(
       `${name} names no image for containers`,
       `add image: NAME to its file, or ${other} to the experiment`,
     );
-  const found = await engine.images.find(reference);
+  const found = (await engine.images.find(reference)) ?? (await sendImage(engine, reference));
   if (found !== null) return { id: found.id, reference };
   throw new LabError(
     'machine-lacks',
-    `${name} needs the image ${reference}, which is not here`,
+    `${name} needs the image ${reference}, which is not ${isRemote(engine.endpoint) ? `at ${engine.url}` : 'here'}`,
     `docker pull ${reference}, or name another one in the experiment: ${other}`,
   );
+}
+
+/** null: the daemon is on this machine, or none here has the image. */
+async function sendImage(engine: Engine, reference: string): Promise<Image | null> {
+  for (const socket of isRemote(engine.endpoint) ? usualSockets() : []) {
+    const near = await connectDocker(findEndpoint({ DOCKER_HOST: `unix://${socket}` })).catch(() => null);
+    if (near === null || (await near.images.find(reference)) === null) continue;
+    tellProgress(`sending the image ${reference} from ${near.url}`);
+    await engine.images.copy(reference, near.images);
+    return engine.images.find(reference);
+  }
+  return null;
 }
 
 /**

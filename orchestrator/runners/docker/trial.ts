@@ -1,15 +1,16 @@
 // Starts one container before a run, to find out whether the daemon is on this machine, whether containers see its
-// files, and how tc gets into their network. A daemon elsewhere is of no use: the lab compares clocks and shares files
-// with the containers.
+// files, and how tc gets into their network. The lab compares clocks and shares files with the containers, so a daemon
+// elsewhere needs an agent.
 
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { LabError } from '../../errors.ts';
 import { splitLines } from '../lines.ts';
 import { stateFolder } from '../state/state-folder.ts';
 import type { Engine } from './engine.ts';
+import { NO_SOURCE } from './failure.ts';
 import { bootId } from './owner.ts';
 import type { User } from './shared-files.ts';
 import type { Labels, Limits } from './specs.ts';
@@ -28,13 +29,22 @@ export type TrialSpec = {
 };
 
 const ANSWERS_WITHIN_MS = 20_000;
-/**
- * Prints the boot id, the network namespace and the lab's file; writes a file itself, and stays until its input ends.
- */
+const OFFSETS = '/proc/self/timens_offsets';
+/** Prints one line that names the monotonic clock: the boot, and what a time namespace adds to it. */
+export const PRINT_CLOCK = `echo $(cat /proc/sys/kernel/random/boot_id ${OFFSETS} 2>/dev/null)`;
+/** Prints the clock, the network namespace and the lab's file; writes a file itself, and stays until its input ends. */
 const SCRIPT =
-  'cat /proc/sys/kernel/random/boot_id; readlink /proc/self/ns/net; cat "$1/asked" || echo; echo "$2" > ' +
+  `${PRINT_CLOCK}; readlink /proc/self/ns/net; cat "$1/asked" || echo; echo "$2" > ` +
   '"$1/answered"; echo done; read _';
 const LINES = 4;
+
+/** Containers have another clock than this process, or do not see its files. */
+export class NotShared extends LabError {}
+
+/** What PRINT_CLOCK would print in this process. */
+export function ownClock(): string {
+  return `${bootId()} ${existsSync(OFFSETS) ? readFileSync(OFFSETS, 'utf8') : ''}`.trim().replaceAll(/\s+/g, ' ');
+}
 
 /** Rejects with a LabError when nodes cannot run in containers of this daemon. */
 export async function openTrial(
@@ -63,8 +73,8 @@ export async function openTrial(
       mounts: [{ host: folder, inside: folder, write: true }],
     });
     const { pid, lines } = await answersOf(engine, id, name);
-    const [boot, network = '', asked] = lines;
-    if (boot !== bootId()) throw elsewhere(engine);
+    const [clock, network = '', asked] = lines;
+    if (clock !== ownClock()) throw elsewhere(engine);
     if (asked !== token || readFileSync(join(folder, 'answered'), { encoding: 'utf8', flag: 'a+' }).trim() !== token)
       throw foreignFiles(engine, folder);
     const inside: Inside = { id, pid };
@@ -76,7 +86,7 @@ export async function openTrial(
     };
   } catch (error) {
     await close();
-    throw error;
+    throw error instanceof LabError && NO_SOURCE.test(error.message) ? foreignFiles(engine, folder) : error;
   }
 }
 
@@ -121,19 +131,18 @@ async function answersOf(
 }
 
 function elsewhere({ url }: Engine): LabError {
-  return new LabError(
+  return new NotShared(
     'machine-lacks',
-    `the Docker daemon at ${url} runs on another machine, or in a virtual one (Docker Desktop)`,
-    'events are timed by one clock and files are shared: start the lab on the machine of the daemon, or use --on ' +
-      'netns or local',
+    `containers of the Docker daemon at ${url} have clocks of their own`,
+    "events are timed by one clock: make runc the daemon's default runtime, or use --on netns or local",
   );
 }
 
 function foreignFiles({ url }: Engine, folder: string): LabError {
-  return new LabError(
+  return new NotShared(
     'machine-lacks',
     `containers of the Docker daemon at ${url} cannot read and write ${folder}`,
-    'a daemon in a container, from a snap, with userns-remap or with SELinux sees other files: set ' +
-      'XDG_RUNTIME_DIR and --out to folders that it sees',
+    "the daemon has to let them mount folders of its volumes; behind a proxy, name the daemon's own socket with " +
+      'LAB_DOCKER_SOCKET',
   );
 }

@@ -101,11 +101,6 @@ function givenBack(action: Action, nodes: readonly NodeId[]): readonly string[] 
   }
 }
 
-/** Such as 'crash n2' or 'partition n1 n2 | n3'. */
-export function faultInWords({ name, nodes, sides }: Omit<FaultRow, 'sinceMs'>): string {
-  return [name, ...(sides === undefined ? nodes : [sides])].join(' ');
-}
-
 export class ActiveFaults {
   readonly #begun = new Map<number, FaultRow>();
   readonly #undo = new Map<string, Undo>();

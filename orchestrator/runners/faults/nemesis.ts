@@ -118,9 +118,7 @@ export class FaultSchedule {
       now: this.#ports.now,
       at: (atMs, use) => run(this.#viewAt(atMs, ended).then((view) => (view === null ? undefined : use(view)))),
       inFlush: (node, strike) => run(this.#haltInFlush(node, ended).then((halted) => (halted ? strike() : undefined))),
-      // A change of membership only comes here when no node fits it. The node that it should replace must not be
-      // stopped then.
-      perform: (action, done) => run(this.#perform(action).then(() => done(action.type !== 'reconfigure'))),
+      perform: (action, done) => run(this.#perform(action).then(done)),
       ask: (node, command, answer) =>
         run(this.#cluster.reconfigure(node, command).then((reply) => (ended.aborted ? undefined : answer(reply)))),
       membersAre: this.#ports.membersAre,
@@ -158,6 +156,8 @@ export class FaultSchedule {
         return each((node) => this.#crash(node, action.disk));
       case 'stop':
         return each(async (node) => this.#tell(RESUMED, await this.#cluster.stop(node, action.graceMs)));
+      case 'transfer':
+        return each((node) => this.#cluster.control(node, '/control/transfer', { to: action.to }));
       case 'start':
         return each((node) => (this.#cluster.isDown(node) ? this.#begin(node) : undefined));
       case 'restart':

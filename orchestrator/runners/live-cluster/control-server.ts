@@ -6,14 +6,19 @@ import type { AddressInfo } from 'node:net';
 import { LabError } from '../../errors.ts';
 import { http } from '../builtin-http.ts';
 import type { Answers, Question } from './control-protocol.ts';
-import type { LiveCluster } from './live-cluster.ts';
+import type { HeldCluster } from './live-cluster.ts';
+import type { ClusterPlanner } from './planner.ts';
 
 const MAX_BODY_BYTES = 64 << 10;
 const REQUEST_MS = 15_000;
 
 export type ControlServer = { readonly url: string; close(): void };
 
-export async function openControlServer(cluster: LiveCluster, token: string): Promise<ControlServer> {
+export async function openControlServer(
+  cluster: HeldCluster,
+  planner: ClusterPlanner,
+  token: string,
+): Promise<ControlServer> {
   const wanted = digest(`Bearer ${token}`);
   const server = http.createServer({ requestTimeout: REQUEST_MS, headersTimeout: REQUEST_MS }, (request, response) => {
     const { headers, method, url } = request;
@@ -34,7 +39,7 @@ export async function openControlServer(cluster: LiveCluster, token: string): Pr
       else request.destroy();
     });
     request.on('end', () => {
-      void answer(cluster, Buffer.concat(chunks).toString('utf8')).then((text) => {
+      void answer(cluster, planner, Buffer.concat(chunks).toString('utf8')).then((text) => {
         response.writeHead(200, { 'content-type': 'application/json' });
         response.end(text);
       });
@@ -59,9 +64,9 @@ function digest(text: string): Buffer {
   return createHash('sha256').update(text).digest();
 }
 
-async function answer(cluster: LiveCluster, body: string): Promise<string> {
+async function answer(cluster: HeldCluster, planner: ClusterPlanner, body: string): Promise<string> {
   try {
-    return JSON.stringify({ answer: await perform(cluster, readQuestion(body)) });
+    return JSON.stringify({ answer: await perform(cluster, planner, readQuestion(body)) });
   } catch (error) {
     const { code, message, hint } =
       error instanceof LabError
@@ -83,14 +88,14 @@ function readQuestion(body: string): Question {
   }
 }
 
-function perform(cluster: LiveCluster, question: Question): Promise<Answers[keyof Answers]> {
+function perform(cluster: HeldCluster, planner: ClusterPlanner, question: Question): Promise<Answers[keyof Answers]> {
   switch (question.ask) {
     case 'status':
       return cluster.status();
     case 'submit':
       return cluster.submit(question.op, question.at);
     case 'fault':
-      return cluster.fault(question.words);
+      return cluster.fault(question.words, planner.fault(question.words));
     case 'heal':
       return cluster.heal();
     default:

@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { publishCluster } from '../state/state-folder.ts';
+import { isLab, publishCluster } from '../state/state-folder.ts';
 import { findCluster } from './find-cluster.ts';
 
 let root = '';
@@ -25,6 +25,9 @@ afterEach(() => {
 function runCluster(name: string, startedIn: string | null): void {
   const lab = spawn('sleep', ['60'], { argv0: 'orchestrator/cli/main.ts', stdio: 'ignore' });
   labs.push(lab);
+  // spawn() may return before the kernel shows the new command line.
+  const untilMs = Date.now() + 30_000;
+  while (!isLab(lab.pid as number)) expect(Date.now()).toBeLessThan(untilMs);
   publishCluster({
     version: 1,
     name,

@@ -1,26 +1,19 @@
 // A cluster of real processes to try by hand. It has no load and no planned faults: commands and faults arrive one by
 // one, and faults may overlap. A node that dies is reported, and can be restarted.
 
-import { randomBytes } from 'node:crypto';
 import { LinkOverlays } from '../../../netem/overlay.ts';
-import type { LinkControl } from '../../../netem/shaper.ts';
-import { userspace } from '../../../netem/shell/userspace.ts';
+import type { LinkControl, Shaper } from '../../../netem/shaper.ts';
 import type { NodeId, KeyOperation } from '../../../node/contract.ts';
+import { roleOf } from '../../../node/leads.ts';
 import { named } from '../../builtins.ts';
 import { LabError } from '../../errors.ts';
-import type { ExperimentDocument } from '../../experiment/document.ts';
-import { experimentOf } from '../../experiment/experiment.ts';
-import { readFaultWords, withFaults } from '../../experiment/fault-text.ts';
-import { makePlans } from '../../experiment/plan.ts';
 import { leaderOf } from '../../faults/targets.ts';
+import { faultInWords } from '../../format/fault-words.ts';
 import type { Action, LabEvent, Plan } from '../../kinds.ts';
 import { membersOf } from '../../members.ts';
-import type { Cluster } from '../cluster/cluster.ts';
-import { filesBeside } from '../experiment-files.ts';
-import { ActiveFaults, faultInWords } from '../faults/active-faults.ts';
+import type { Cluster, ClusterSetup } from '../cluster/cluster.ts';
+import { ActiveFaults, type FaultRow } from '../faults/active-faults.ts';
 import { FaultSchedule } from '../faults/nemesis.ts';
-import { createLocalRunner, openLocalCluster } from '../local/runner.ts';
-import type { Plugins } from '../plugins/load.ts';
 import { type Child, endWithin, startChild } from '../processes/children.ts';
 import { monotonicNs, openRunClock } from '../run/clock.ts';
 import type { ClusterStatus, FaultBegun, Healed, Submitted } from './control-protocol.ts';
@@ -28,22 +21,20 @@ import { type Ask, askLab, submitTo } from './submit.ts';
 
 const GRACE_MS = 3_000;
 const FLUSHES_WITHIN_MS = 15_000;
-/** How long links with a schedule keep changing, since a live cluster has no planned end. */
-const LINKS_CHANGE_FOR = '6h';
 
 export type LiveClusterParts = {
   readonly name: string;
-  /** An experiment with one protocol and no faults. */
-  readonly document: ExperimentDocument;
-  readonly plugins: Plugins;
-  /** An existing folder for the files of the nodes. */
-  readonly folder: string;
-  readonly portBase: number | null;
+  readonly plan: Plan;
+  readonly setup: Pick<ClusterSetup, 'folder' | 'plugins' | 'token'>;
+  readonly open: (setup: ClusterSetup) => Promise<Cluster>;
+  readonly shaper: Shaper;
   /** Prints a line in the terminal of the cluster. */
   readonly say: (line: string) => void;
 };
 
 type Schedule = Plan['schedule'];
+/** A live cluster, in this process or in an agent. */
+export type HeldCluster = Pick<LiveCluster, 'plan' | 'status' | 'submit' | 'fault' | 'heal' | 'close'>;
 
 export class LiveCluster {
   readonly plan: Plan;
@@ -62,26 +53,14 @@ export class LiveCluster {
 
   /** Resolves when every node has started and is released. */
   static async open(parts: LiveClusterParts): Promise<LiveCluster> {
-    const plan = planOfCluster(parts);
-    if (plan.schedule.length > 0)
-      throw new LabError(
-        'bad-command-line',
-        'a cluster to play with has no faults of its own',
-        'leave them out, and type lab fault in another terminal',
-      );
+    const { plan } = parts;
     const originNs = monotonicNs();
     let live: LiveCluster | null = null;
-    const cluster = await openLocalCluster(
-      plan,
-      {
-        folder: parts.folder,
-        plugins: parts.plugins.files,
-        token: randomBytes(24).toString('hex'),
-        originNs: () => originNs,
-        died: (error) => live?.say(error.message),
-      },
-      parts.portBase,
-    );
+    const cluster = await parts.open({
+      ...parts.setup,
+      originNs: () => originNs,
+      died: (error) => live?.say(error.message),
+    });
     live = new LiveCluster(parts, plan, cluster, openRunClock(originNs).now);
     try {
       await Promise.all(membersOf(plan).map((id) => cluster.start(id)));
@@ -101,7 +80,7 @@ export class LiveCluster {
     this.#parts = parts;
     this.#cluster = cluster;
     this.#now = now;
-    this.#links = userspace.open({ seed: plan.seed, now, failed: (error) => this.say(String(error)) });
+    this.#links = parts.shaper.open({ seed: plan.seed, now, failed: (error) => this.say(String(error)) });
     const overlays = new LinkOverlays(plan.links);
     let applied = Promise.resolve();
     // Matrices are applied in order, so that an older one cannot overwrite a newer one.
@@ -143,7 +122,7 @@ export class LiveCluster {
           region,
           url: this.#urlOf(id),
           up: this.#cluster.isUp(id),
-          role: status?.role ?? null,
+          role: status === null ? null : roleOf(id, status),
           leader: status?.leader ?? null,
           epoch: status?.epoch ?? null,
           lastSlot: plan.system === undefined ? (status?.lastSlot ?? null) : null,
@@ -174,13 +153,14 @@ export class LiveCluster {
       return up.sort((left, right) => Number(right === leader) - Number(left === leader));
     };
     const ask: Ask = (node, withinMs) =>
-      this.#cluster.submit?.(node, op, withinMs) ?? askLab(this.#cluster.url(node), { id, op }, withinMs);
+      this.#cluster.submit?.(node, op, withinMs) ??
+      askLab(this.#cluster.url(node), { id, op }, withinMs, this.#cluster.load.token);
     return submitTo(inTurn, ask, this.plan.system === undefined);
   }
 
-  /** Resolves when the fault has begun. Its later steps follow in the background. */
-  async fault(words: readonly string[]): Promise<FaultBegun> {
-    const entries = this.#scheduleOf(words);
+  /** Resolves when the fault has begun. Its later steps follow in the background. planned: from time 0. */
+  async fault(words: readonly string[], planned: Schedule): Promise<FaultBegun> {
+    const entries = this.#fromNow(planned);
     const { name, index } = (entries[0] as Schedule[number]).fault;
     const firstMs = (entries[0] as Schedule[number]).atMs;
     const endsAfterMs = Math.round(Math.max(...entries.map(({ atMs }) => atMs)) - firstMs);
@@ -214,18 +194,37 @@ export class LiveCluster {
       );
     }
     if (nodes.length === 0 && entries.some(({ action }) => 'node' in action)) {
+      const isTransfer = entries[0]?.action.type === 'transfer';
       throw new LabError(
         'not-supported',
-        `lab fault ${words.join(' ')}: no node fits at this moment`,
+        `lab fault ${words.join(' ')}: ` +
+          (isTransfer ? 'it leads already, is down or has no vote' : 'no node fits at this moment'),
         'lab status shows which are up and who leads; name a node',
       );
     }
+    const sides = await this.#sidesOf(entries, words, row);
     this.#background(
       entries.filter(({ atMs }) => atMs > firstMs),
       name,
     );
-    const sides = row?.sides === undefined ? {} : { sides: row.sides };
     return { name, nodes, ...sides, endsAfterMs: endsAfterMs === 0 ? null : endsAfterMs };
+  }
+
+  /** Of a transfer of leadership: from whom to whom. Refuses one that was given up. */
+  async #sidesOf(
+    entries: Schedule,
+    words: readonly string[],
+    row: FaultRow | null,
+  ): Promise<Pick<FaultBegun, 'sides'>> {
+    if (entries[0]?.action.type !== 'transfer') return row?.sides === undefined ? {} : { sides: row.sides };
+    const [from] = row?.nodes ?? [];
+    const { leader } = await this.status();
+    if (leader !== from) return { sides: `${from} -> ${leader ?? 'nobody yet'}` };
+    throw new LabError(
+      'not-supported',
+      `lab fault ${words.join(' ')}: ${from} leads still: the other node was not ready in time`,
+      'lab status shows how far each node is; try again, or name no node for the one that is ready first',
+    );
   }
 
   /** Ends every active fault. */
@@ -253,34 +252,16 @@ export class LiveCluster {
     await endWithin(this.#guard, GRACE_MS);
   }
 
-  #scheduleOf(words: readonly string[]): Schedule {
-    const origin = `lab fault ${words.join(' ')}`;
+  #fromNow(schedule: Schedule): Schedule {
     const index = this.#faultCount++;
     const atMs = this.#now();
-    try {
-      const { schedule } = planOf(
-        this.#parts,
-        withFaults(this.#parts.document, [readFaultWords(words)], [origin]),
-        `1.${index}`,
-      );
-      return schedule.map((entry) => ({
-        atMs: atMs + entry.atMs,
-        fault: { ...entry.fault, index },
-        // Each fault has its own overlay, so that ending one leaves the others.
-        action:
-          'overlay' in entry.action ? { ...entry.action, overlay: `${entry.action.overlay}-${index}` } : entry.action,
-      }));
-    } catch (error) {
-      // The user typed only one fault, and its name is in the origin.
-      if (error instanceof LabError)
-        throw new LabError(
-          error.code,
-          error.message.replace(`: faults.0.${words[0]}: `, ': ').replace(': faults.0.', ': '),
-          error.hint,
-          error,
-        );
-      throw error;
-    }
+    return schedule.map((entry) => ({
+      atMs: atMs + entry.atMs,
+      fault: { ...entry.fault, index },
+      // Each fault has its own overlay, so that ending one leaves the others.
+      action:
+        'overlay' in entry.action ? { ...entry.action, overlay: `${entry.action.overlay}-${index}` } : entry.action,
+    }));
   }
 
   #background(entries: Schedule, name: string): void {
@@ -308,39 +289,11 @@ export class LiveCluster {
   }
 
   #tellGuard(line: string): void {
-    this.#guard ??= startChild('the guard', 'orchestrator/runners/live-cluster/guard.ts', [this.#parts.folder]);
+    // Paused containers are removed by their agent.
+    if (this.plan.runner !== 'local') return;
+    this.#guard ??= startChild('the guard', 'orchestrator/runners/live-cluster/guard.ts', [this.#parts.setup.folder]);
     this.#guard.writeLine(line);
   }
-}
-
-function planOfCluster(parts: LiveClusterParts): Plan {
-  const plan = planOf(parts, parts.document, '1');
-  if (plan.linkSchedule === undefined) return plan;
-  const { linkSchedule = plan.linkSchedule } = planOf(
-    parts,
-    parts.document.with(['run', 'measure'], LINKS_CHANGE_FOR, 'lab cluster'),
-    '1',
-  );
-  return { ...plan, linkSchedule };
-}
-
-function planOf({ plugins, name }: LiveClusterParts, document: ExperimentDocument, seed: string): Plan {
-  // Without a load, no fault can change it.
-  const supports = new Set([...createLocalRunner(null).supports].filter((type: string) => type !== 'load'));
-  const plans = makePlans(experimentOf(document, plugins.registry, filesBeside(document.file)), {
-    runner: 'local',
-    supports,
-    seed,
-    leader: 'elected',
-  });
-  const [plan] = plans;
-  if (plan === undefined || plans.length > 1)
-    throw new LabError(
-      'bad-command-line',
-      `the cluster ${name} would be ${plans.length} clusters`,
-      'give one protocol, and no sweep',
-    );
-  return plan;
 }
 
 function wordsOf(action: Action): string {

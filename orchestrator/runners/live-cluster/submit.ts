@@ -43,10 +43,11 @@ export async function submitTo(
     : { ...last, tookMs: tookMs() };
 }
 
-export async function askLab(url: string, command: Command, withinMs: number): Promise<Reply> {
+export async function askLab(url: string, command: Command, withinMs: number, token: string | null): Promise<Reply> {
   try {
     const response = await fetch(`${url}/commands`, {
       method: 'POST',
+      headers: token === null ? {} : { authorization: `Bearer ${token}` },
       body: JSON.stringify(command),
       signal: AbortSignal.timeout(Math.max(1, withinMs)),
     });

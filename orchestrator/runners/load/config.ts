@@ -8,13 +8,15 @@ import type { LoadSetup } from '../cluster/cluster.ts';
 import type { RecentFigures } from './recent.ts';
 import type { ClientLink } from './relay.ts';
 
-export type LoadConfig = Pick<LoadSetup, 'sources' | 'token' | 'addresses' | 'keyPrefix'> & {
+export type LoadConfig = Pick<LoadSetup, 'sources' | 'token' | 'secret' | 'addresses' | 'keyPrefix'> & {
   readonly plan: Plan;
   /** Absolute paths. One of them may define the workload. */
   readonly plugins: readonly string[];
   readonly urls: { readonly [node: NodeId]: string };
   /** Where it writes its LabEvents, as NDJSON. */
   readonly eventsFile: string;
+  /** The same for each further generator. */
+  readonly moreEventsFiles?: readonly string[];
 };
 
 export type LoadMessage =

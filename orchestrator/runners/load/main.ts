@@ -1,6 +1,6 @@
 // The load process: `node orchestrator/runners/load/main.ts CONFIG.json`. It starts before the run, begins to send at
 // the run's time zero, and ends at the end of its input. Once a second it reports its own send lag, event-loop delay
-// and processor time.
+// and processor time. Where there are several (team.ts), each gets its index as a second argument.
 
 import { readFileSync } from 'node:fs';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
@@ -9,6 +9,7 @@ import { assert } from '../../../node/assert.ts';
 import type { NodeId } from '../../../node/contract.ts';
 import { ERROR_CODES, EXIT, LabError } from '../../errors.ts';
 import type { ClientEvent, RunEvent, Workload } from '../../kinds.ts';
+import { type Share, usesAutocannon } from '../../load/generators.ts';
 import { WORKLOADS } from '../../workloads/all.ts';
 import { splitLines } from '../lines.ts';
 import { farOriginNs, openRunClock } from '../run/clock.ts';
@@ -17,6 +18,7 @@ import { type LoadConfig, type LoadMessage, MEASURE, MEMBERS, ORIGIN, PAUSED, RE
 import { type Loop, openLoop } from './open.ts';
 import { Recent } from './recent.ts';
 import { measureRoundTrips } from './round-trips.ts';
+import { leadTeam } from './team.ts';
 
 const AUDIT_MS = 1_000;
 const FLUSH_MS = 100;
@@ -28,8 +30,8 @@ function say(message: LoadMessage): void {
 }
 
 /** Writes events with their envelope, and counts what the audit and the progress line show. */
-function openRecord(config: LoadConfig, now: () => number) {
-  const file = new LineFile(config.eventsFile);
+function openRecord(path: string, { index, count }: Share, now: () => number) {
+  const file = new LineFile(path);
   const counts = { ok: 0, notOk: 0, sendLagMs: 0 };
   const recent = new Recent();
   let sequence = 0;
@@ -43,11 +45,11 @@ function openRecord(config: LoadConfig, now: () => number) {
       if (event.reply.outcome === 'ok') counts.ok++;
       else counts.notOk++;
     }
-    file.write({ atMs, node: 'load', life: 0, sequence: sequence++, ...event });
+    file.write({ atMs, node: 'load', life: 0, sequence: index + count * sequence++, ...event });
   };
   /** For what is measured before the load begins. */
   const measured = (event: RunEvent): void => {
-    if (!closed) file.write({ atMs: now(), node: 'load', life: 0, sequence: sequence++, ...event });
+    if (!closed) file.write({ atMs: now(), node: 'load', life: 0, sequence: index + count * sequence++, ...event });
   };
   const close = (): void => {
     closed = true;
@@ -103,16 +105,14 @@ function openAudit({ counts, recent, emit }: ReturnType<typeof openRecord>, loop
   return { begin, report };
 }
 
-async function main(path: string): Promise<void> {
-  const config = JSON.parse(readFileSync(path, 'utf8')) as LoadConfig;
+async function generate(config: LoadConfig, eventsFile: string, share: Share): Promise<void> {
   const { plan } = config;
   const { now, moveOrigin } = openRunClock(farOriginNs());
   const workload = await findWorkload(config);
-  const record = openRecord(config, now);
-  const loop =
-    plan.load.ratePerSecond === null && plan.system === undefined
-      ? await (await import('./closed.ts')).openClosedLoop(config, workload, now, record.emit)
-      : openLoop(config, workload, now, record.emit);
+  const record = openRecord(eventsFile, share, now);
+  const loop = usesAutocannon(plan)
+    ? await (await import('./closed.ts')).openClosedLoop(config, workload, now, record.emit)
+    : openLoop(config, workload, now, record.emit, share);
   const audit = openAudit(record, loop, now);
   let auditing: NodeJS.Timeout | undefined;
   let polling: NodeJS.Timeout | undefined;
@@ -132,7 +132,7 @@ async function main(path: string): Promise<void> {
   };
   let roundTrips: readonly Probes[] = [];
   const measure = async (): Promise<void> => {
-    roundTrips = await measureRoundTrips(plan, loop.ask, now);
+    if (share.index === 0) roundTrips = await measureRoundTrips(plan, loop.ask, now);
     say({ type: 'measured' });
   };
   const begin = (): void => {
@@ -200,4 +200,9 @@ process.on('uncaughtException', (error) => {
   process.stderr.write(`${error.stack ?? ''}\nload: a bug: ${error.message.split('\n')[0] ?? ''}\n`);
   process.exit(EXIT.bug);
 });
-await main(process.argv[2] ?? '');
+const [configFile = '', member] = process.argv.slice(2);
+const given = JSON.parse(readFileSync(configFile, 'utf8')) as LoadConfig;
+const files = [given.eventsFile, ...(given.moreEventsFiles ?? [])];
+const own = { index: Number(member ?? 0), count: files.length };
+if (own.count > 1 && member === undefined) leadTeam(own.count, say);
+else await generate(given, files[own.index] ?? '', own);

@@ -1,12 +1,13 @@
-// The Sessions of the simulator on real timers, over HTTP or by the client of a system: the open loop, and for systems
-// the closed one too.
+// The Sessions of the simulator on real timers, over HTTP, over UDP or by the client of a system. They play every load
+// but the closed loop over HTTP.
 
-import type { Command, NodeId } from '../../../node/contract.ts';
-import type { Reply } from '../../../node/ports.ts';
+import type { NodeId } from '../../../node/contract.ts';
 import type { ClientEvent, Workload } from '../../kinds.ts';
-import { Sessions } from '../../load/sessions.ts';
+import { WHOLE } from '../../load/generators.ts';
+import { type ClientPorts, Sessions } from '../../load/sessions.ts';
 import { type LoadConfig, openClientLinks } from './config.ts';
 import { Connections } from './connections.ts';
+import { Datagrams } from './datagrams.ts';
 import type { ClientLink } from './relay.ts';
 import type { Ask } from './round-trips.ts';
 import { SystemConnections } from './system-connections.ts';
@@ -32,13 +33,15 @@ export function openLoop(
   workload: Workload,
   now: () => number,
   emit: (event: ClientEvent) => void,
+  share = WHOLE,
 ): Loop {
   const timers = new Timers(now);
   const linkOf = openClientLinks(config);
   const sourceOf = (region: string, to: NodeId) => linkOf(region, to).from;
   const connections = new Connections(config, sourceOf);
-  const { system } = config.plan;
-  const members = system === undefined ? connections : new SystemConnections(config, system.client, sourceOf);
+  const { system, load } = config.plan;
+  const nodes = load.path === 'udp' ? new Datagrams(config, sourceOf) : connections;
+  const members = system === undefined ? nodes : new SystemConnections(config, system.client, sourceOf);
   const after = (delayMs: ClientLink['thereMs'], run: () => void) => {
     const nowMs = now();
     const dueMs = nowMs + delayMs(nowMs);
@@ -55,18 +58,14 @@ export function openLoop(
       after(backMs, resolve);
     });
   };
-  const request = (
-    region: string,
-    to: NodeId,
-    commands: readonly Command[],
-    answer: (replies: readonly Reply[]) => void,
-  ) => {
+  const request: ClientPorts['request'] = (region, to, commands, answer) => {
     const link = linkOf(region, to);
     after(link.thereMs, () => {
       void members.submit(region, to, commands).then((replies) => after(link.backMs, () => answer(replies)));
     });
   };
-  const sessions = new Sessions(config.plan, workload, { now, at: (atMs, run) => timers.at(atMs, run), request, emit });
+  const times = { now, at: timers.at.bind(timers), deadline: timers.deadline.bind(timers) };
+  const sessions = new Sessions(config.plan, workload, { ...times, request, emit }, share);
   return {
     ask,
     start() {

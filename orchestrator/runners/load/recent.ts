@@ -30,10 +30,11 @@ export class Recent {
 
   figures(nowMs: number): RecentFigures {
     this.#answers = this.#answers.filter(({ atMs }) => atMs > nowMs - WINDOW_MS);
-    const sorted = this.#answers.map(({ tookMs }) => tookMs).sort((a, b) => a - b);
+    const sorted = new Float64Array(this.#answers.map(({ tookMs }) => tookMs)).sort();
+    const spanMs = sorted.length < MAX_ANSWERS ? WINDOW_MS : nowMs - (this.#answers[0]?.atMs ?? 0);
     const at = (share: number) => sorted[Math.ceil(share * sorted.length) - 1] ?? null;
     return {
-      okPerSecond: (1000 * sorted.length) / Math.max(1, Math.min(WINDOW_MS, nowMs)),
+      okPerSecond: (1000 * sorted.length) / Math.max(1, Math.min(spanMs, nowMs)),
       p50Ms: at(0.5),
       p99Ms: at(0.99),
     };

@@ -1,5 +1,6 @@
 // The connections to the members of a system. Each carries one command at a time, and another one opens whenever none
-// is free, so that no command waits for another's answer.
+// is free, so that no command waits for another's answer. Only in the closed loop do commands share one, where the
+// system's client can.
 
 import type { Command, KeyOperation, NodeId } from '../../../node/contract.ts';
 import type { Reply } from '../../../node/ports.ts';
@@ -20,6 +21,8 @@ export class SystemConnections {
   readonly #spec: ClientSpec;
   readonly #sourceOf: (region: string, to: NodeId) => string | undefined;
   readonly #free = new Map<string, MemberClient[]>();
+  readonly #shared = new Map<string, MemberClient>();
+  readonly #isShared: boolean;
   readonly #all = new Set<MemberClient>();
   /** Answers so far: the search for a legal order tries this one first. */
   #answered = 0;
@@ -27,6 +30,9 @@ export class SystemConnections {
   constructor(config: LoadConfig, spec: ClientSpec, sourceOf: (region: string, to: NodeId) => string | undefined) {
     this.#config = config;
     this.#spec = spec;
+    const { load, system } = config.plan;
+    // A cluster that was there before may stand behind a proxy that knows only the usual client.
+    this.#isShared = load.ratePerSecond === null && system?.addresses === undefined && 'openShared' in clientOf(spec);
     this.#sourceOf = sourceOf;
   }
 
@@ -50,18 +56,28 @@ export class SystemConnections {
   }
 
   async #submitOne(region: string, to: NodeId, op: KeyOperation): Promise<Reply> {
-    const client = this.#free.get(keyOf(region, to))?.pop() ?? this.#open(region, to);
+    const key = keyOf(region, to);
+    const client = this.#shared.get(key) ?? this.#free.get(key)?.pop() ?? this.#open(region, to);
     const { plan, keyPrefix = '' } = this.#config;
     const answer = await client.submit({ ...op, key: keyPrefix + op.key }, plan.load.timeoutMs);
-    this.#giveBack(region, to, client, answer.outcome);
-    return answer.outcome === 'ok' ? { ...answer, at: { epoch: 0, slot: ++this.#answered } } : answer;
+    if (!this.#isShared) this.#giveBack(region, to, client, answer.outcome);
+    return answer.outcome === 'ok' ? { ...answer, at: { epoch: 0, slot: this.#nextRank() } } : answer;
+  }
+
+  /** Several generators have only the clock in common. */
+  #nextRank(): number {
+    const isAlone = (this.#config.moreEventsFiles ?? []).length === 0;
+    return isAlone ? ++this.#answered : Number(process.hrtime.bigint() / 1000n);
   }
 
   #open(region: string, to: NodeId): MemberClient {
     const from = this.#sourceOf(region, to);
     const { addresses, token } = this.#config;
     const place = { id: to, address: addresses?.[to] ?? '', token, ...(from === undefined ? {} : { from }) };
-    const client = clientOf(this.#spec).open(place, this.#spec);
+    const kind = clientOf(this.#spec);
+    const shared = this.#isShared ? kind.openShared?.(place, this.#spec) : undefined;
+    if (shared !== undefined) this.#shared.set(keyOf(region, to), shared);
+    const client = shared ?? kind.open(place, this.#spec);
     this.#all.add(client);
     return client;
   }

@@ -26,6 +26,13 @@ export class Timers {
     if (atMs < this.#armedForMs) this.#arm();
   }
 
+  /** Costs next to nothing if it is called off, which works until shortly before its time. */
+  deadline(atMs: number, run: () => void): () => void {
+    const coarseMs = Math.min(Math.floor(atMs - this.now()) - COARSE_FROM_MS, LONGEST_TIMEOUT_MS);
+    const timer = setTimeout(() => this.at(atMs, run), Math.max(1, coarseMs)).unref();
+    return () => clearTimeout(timer);
+  }
+
   async stop(): Promise<void> {
     this.#stopped = true;
     if (this.#timer !== null) clearTimeout(this.#timer);

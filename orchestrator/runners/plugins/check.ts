@@ -67,6 +67,8 @@ const SHAPES: { readonly [kind in keyof Plugin]-?: Shape } = {
     restartable: optional(FLAG),
     reconfigurable: optional(FLAG_OR_FUNCTION),
     survivesLostDisk: optional(FLAG_OR_FUNCTION),
+    transfersLeadership: optional(FLAG_OR_FUNCTION),
+    learners: optional(FLAG),
     epochsRiseWithSlot: optional(FLAG),
   },
   workloads: { params: SCHEMA, operations: FUNCTION, model: MODEL },

@@ -6,19 +6,16 @@ import { existsSync, readFileSync } from 'node:fs';
 import { arch, cpus, loadavg, platform, release, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import type { Machine } from '../../kinds.ts';
 import { PACKAGE_ROOT } from '../package-files.ts';
 import type { PluginModule } from '../plugins/load.ts';
 import type { StartUp } from '../run/start-up.ts';
 import type { Software } from '../systems/software.ts';
 
-export type Environment = {
+export type Environment = Machine & {
   readonly lab: { readonly version: string; readonly revision: string | null; readonly modified: boolean | null };
-  readonly node: string;
-  readonly os: { readonly platform: string; readonly kernel: string; readonly arch: string };
-  readonly cpu: { readonly model: string; readonly cores: number };
-  readonly memoryBytes: number;
-  /** Over one, five and fifteen minutes, when the command began. */
-  readonly loadAverage: readonly number[];
+  /** The machine is that of a Docker daemon, beside which an agent ran the plan. Absent: it is the lab's own. */
+  readonly byAgent?: true;
   readonly startedAt: string;
   /** Absent when time is simulated, or nothing was committed. */
   readonly startUp?: StartUp;
@@ -54,15 +51,21 @@ export async function readEnvironment(plugins: readonly PluginModule[]): Promise
     readRevision(),
     git(['status', '--porcelain', '--untracked-files=no']),
   ]);
-  const processors = cpus();
   return {
     lab: { version: labVersion(), revision, modified: changes === null ? null : changes !== '' },
+    ...readMachine(),
+    startedAt: new Date().toISOString(),
+    plugins,
+  };
+}
+
+export function readMachine(): Machine {
+  const processors = cpus();
+  return {
     node: process.version,
     os: { platform: platform(), kernel: release(), arch: arch() },
     cpu: { model: processors[0]?.model ?? 'unknown', cores: processors.length },
     memoryBytes: totalmem(),
     loadAverage: loadavg(),
-    startedAt: new Date().toISOString(),
-    plugins,
   };
 }

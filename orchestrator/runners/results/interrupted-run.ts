@@ -25,7 +25,9 @@ function eventFilesOf(folder: string): readonly string[] {
   if (existsSync(join(folder, 'summary.json')) || !existsSync(work)) return [];
   const files = readdirSync(work).map((name) => join(work, name, EVENTS_FILE));
   const isBegun = (statSync(loadEventsOf(folder), { throwIfNoEntry: false })?.size ?? 0) > 0;
-  return isBegun ? files.filter((file) => existsSync(file)) : [];
+  if (!isBegun) return [];
+  const ofMoreGenerators = readdirSync(join(work, 'load')).filter((name) => name.endsWith(`.${EVENTS_FILE}`));
+  return [...files.filter((file) => existsSync(file)), ...ofMoreGenerators.map((name) => join(work, 'load', name))];
 }
 
 /**

@@ -6,6 +6,7 @@ import { type Registry, subjectOf } from '../../builtins.ts';
 import { LabError } from '../../errors.ts';
 import { judge } from '../../judge.ts';
 import type { LabEvent, Plan, Summary } from '../../kinds.ts';
+import { withSwap } from '../swap-file.ts';
 import { isOlder } from './older-labs.ts';
 import { damaged, readRunEvents } from './read-run.ts';
 
@@ -22,22 +23,24 @@ export async function rejudge(
   pause?: () => Promise<void>,
 ): Promise<Summary> {
   const used = protocolAndWorkload(plan, registry, folder);
-  const judgement = orDamaged(join(folder, 'plan.json'), () =>
-    judge(plan, { ...used, checks: registry.checks }, isOlder(recorded)),
-  );
-  const events = join(folder, 'events.ndjson');
-  let line = 0;
-  await readRunEvents(
-    folder,
-    (event) => {
-      line++;
-      orDamaged(`${events}:${line}`, () => judgement.observe(event));
-      also(event);
-    },
-    undefined,
-    pause,
-  );
-  return orDamaged(folder, () => judgement.finish(recorded.partial));
+  return await withSwap(async (swap) => {
+    const judgement = orDamaged(join(folder, 'plan.json'), () =>
+      judge(plan, { ...used, checks: registry.checks, swap }, isOlder(recorded)),
+    );
+    const events = join(folder, 'events.ndjson');
+    let line = 0;
+    await readRunEvents(
+      folder,
+      (event) => {
+        line++;
+        orDamaged(`${events}:${line}`, () => judgement.observe(event));
+        also(event);
+      },
+      undefined,
+      pause,
+    );
+    return orDamaged(folder, () => judgement.finish(recorded.partial));
+  });
 }
 
 /** What the run used. Throws a LabError when a plug-in is missing that brings it. */

@@ -11,6 +11,8 @@ import { compareLines, compareValues, type Difference, shown } from '../../sinks
 import { isObject } from '../../sinks/run-files/event-shape.ts';
 import { History } from '../../sinks/run-files/history.ts';
 import { decodeSamples, type Sample } from '../../sinks/run-files/samples.ts';
+import type { Spool } from '../../spool/spool.ts';
+import { SwapFile } from '../swap-file.ts';
 import type { Environment } from './environment.ts';
 import { MANIFEST, RUN_FILES, sealOf } from './manifest.ts';
 import { asRecorded } from './older-labs.ts';
@@ -35,7 +37,8 @@ export async function verifyRun(folder: string, registry: Registry): Promise<Ver
   const seals = await compareSeals(folder, manifest['files'] as Seals);
   const { plan, summary, environment } = await readRun(folder);
   checkPartial(summary, folder);
-  const derived = new Derived(plan);
+  const swap = new SwapFile();
+  const derived = new Derived(plan, swap);
   const history = new HistoryComparison(join(folder, 'history.ndjson'));
   let lastMs = 0;
   try {
@@ -57,6 +60,7 @@ export async function verifyRun(folder: string, registry: Registry): Promise<Ver
     return { differences: found, summary: again, lab: environment.lab };
   } finally {
     history.close();
+    swap.close();
   }
 }
 
@@ -104,18 +108,27 @@ async function compareTexts(folder: string, derived: Derived, again: Summary): P
   );
 }
 
-async function compareSamples(folder: string, rows: readonly Sample[]): Promise<readonly Difference[]> {
+async function compareSamples(folder: string, rows: Spool<Sample>): Promise<readonly Difference[]> {
   const file = 'samples.parquet';
-  const recorded = await decodeSamples(readFileSync(join(folder, file))).catch((cause: unknown) => {
+  const bytes = readFileSync(join(folder, file));
+  const expected = rows[Symbol.iterator]();
+  let count = 0;
+  let found: readonly Difference[] = [];
+  try {
+    for await (const some of decodeSamples(bytes))
+      for (const recorded of some) {
+        count++;
+        if (found.length === 0) found = compareValues(file, recorded, expected.next().value, `row ${count}`);
+      }
+  } catch (cause) {
     throw damaged(
       `${join(folder, file)} is no Parquet file (${(cause as Error).message.split('\n')[0] ?? ''})`,
       'it was cut short or edited: run the plan again',
       cause,
     );
-  });
-  if (recorded.length !== rows.length)
-    return [{ file, place: 'number of rows', recorded: String(recorded.length), expected: String(rows.length) }];
-  return rows.flatMap((row, index) => compareValues(file, recorded[index], row, `row ${index + 1}`)).slice(0, 1);
+  }
+  if (count === rows.length) return found.slice(0, 1);
+  return [{ file, place: 'number of rows', recorded: String(count), expected: String(rows.length) }];
 }
 
 /** Compares the history with the events line by line, since neither may fit into memory. */

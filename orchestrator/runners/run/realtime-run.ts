@@ -5,17 +5,20 @@
 
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Shaper } from '../../../netem/shaper.ts';
 import type { NodeId } from '../../../node/contract.ts';
 import { EXIT, LabError } from '../../errors.ts';
 import { leaderOf } from '../../faults/targets.ts';
+import { faultInWords } from '../../format/fault-words.ts';
 import { formatMs } from '../../format/figures.ts';
 import type { ClientEvent, LabEvent, Plan, RunContext, RunEvent } from '../../kinds.ts';
+import { generatorsFor } from '../../load/generators.ts';
 import { membersOf } from '../../members.ts';
 import type { Cluster, ClusterSource } from '../cluster/cluster.ts';
-import { ActiveFaults, faultInWords } from '../faults/active-faults.ts';
+import { ActiveFaults } from '../faults/active-faults.ts';
 import { FaultSchedule } from '../faults/nemesis.ts';
 import { type LoadConfig, type LoadMessage, MEASURE, MEMBERS, ORIGIN } from '../load/config.ts';
 import { type Child, endWithin } from '../processes/children.ts';
@@ -43,6 +46,8 @@ export class RealtimeRun {
   readonly #context: RunContext;
   readonly #network: RunNetwork;
   readonly #folder: string;
+  /** The file of each load generator. */
+  readonly #loadEvents: readonly string[];
   readonly #clock: RunClock;
   readonly #now: () => number;
   #originNs = farOriginNs();
@@ -71,6 +76,9 @@ export class RealtimeRun {
     this.#plan = plan;
     this.#context = context;
     this.#folder = folder;
+    this.#loadEvents = Array.from({ length: generatorsFor(plan, availableParallelism()) }, (_, index) =>
+      join(folder, LOAD, index === 0 ? 'events.ndjson' : `${index + 1}.events.ndjson`),
+    );
     mkdirSync(join(folder, LAB), { mode: 0o700 });
     // So `lab clean` knows whose folder it is, also when all processes of the run have ended.
     writeFileSync(join(folder, LAB, 'pid'), String(process.pid));
@@ -124,7 +132,7 @@ export class RealtimeRun {
     const isAsked = this.#plan.system?.durable !== false && !this.#context.stop.requested;
     if (cluster.readBack === undefined || !isAsked) return;
     const written = new Set<string>();
-    for (const event of readEvents(this.#loadEvents))
+    for (const event of mergeEvents(this.#loadEvents.map((path) => readEvents(path))))
       if (event.type === 'invoke' && event.command.op.type !== 'get') written.add(event.command.op.key);
     this.#context.progress(`restarting all members, and reading ${written.size} keys`, 1);
     const read = cluster.readBack([...written].slice(0, MOST_READ_BACK), (event) => this.#own(event));
@@ -275,20 +283,20 @@ export class RealtimeRun {
   }
 
   #startLoad(cluster: Cluster, plugins: readonly string[]): void {
+    const { start, ...setup } = cluster.load;
+    const [eventsFile = '', ...moreEventsFiles] = this.#loadEvents;
     const config: LoadConfig = {
+      ...setup,
       plan: this.#plan,
       plugins,
-      eventsFile: this.#loadEvents,
+      eventsFile,
+      moreEventsFiles,
       urls: Object.fromEntries(this.#plan.nodes.map(({ id }) => [id, cluster.url(id)])),
-      sources: cluster.load.sources,
-      token: cluster.load.token,
-      ...(cluster.load.addresses === undefined ? {} : { addresses: cluster.load.addresses }),
-      ...(cluster.load.keyPrefix === undefined ? {} : { keyPrefix: cluster.load.keyPrefix }),
     };
     mkdirSync(join(this.#folder, LOAD), { recursive: true, mode: 0o700 });
     writeFileSync(this.#loadConfig, JSON.stringify(config), { mode: 0o600 });
     const onLine = (line: string) => this.#receive(JSON.parse(line) as LoadMessage);
-    const load = cluster.load.start(this.#loadConfig, onLine);
+    const load = start(this.#loadConfig, onLine);
     this.#load = load;
     void load.exited.then(({ code, signal }) => {
       if (this.#closing) return;
@@ -360,7 +368,7 @@ export class RealtimeRun {
     const { live } = this.#context;
     if (live !== undefined)
       this.#endTail = tailEvents({
-        files: [...cluster.eventFiles(), this.#loadEvents],
+        files: [...cluster.eventFiles(), ...this.#loadEvents],
         own: this.#events,
         now: this.#now,
         observe: live,
@@ -369,10 +377,6 @@ export class RealtimeRun {
 
   get #loadConfig(): string {
     return join(this.#folder, LOAD, 'config.json');
-  }
-
-  get #loadEvents(): string {
-    return join(this.#folder, LOAD, 'events.ndjson');
   }
 
   /** Ends the load first, so that it records no failures when the nodes end. */
@@ -395,7 +399,7 @@ export class RealtimeRun {
     const cluster = this.#cluster;
     if (cluster === null || !this.#released) return;
     const started = cluster.eventFiles().filter((_, index) => this.#plan.nodes[index]?.joining !== true);
-    const gone = [...started, this.#loadEvents].find((path) => !existsSync(path));
+    const gone = [...started, ...this.#loadEvents].find((path) => !existsSync(path));
     if (gone !== undefined) throw removedError(gone);
   }
 
@@ -403,7 +407,7 @@ export class RealtimeRun {
     if (this.#certified) for (const event of this.#events) this.#context.emit(event);
     if (this.#cluster === null || !this.#released) return;
     this.#context.progress('reading the events', 1);
-    const files = [...this.#cluster.eventFiles(), this.#loadEvents].map((path) => readEvents(path));
+    const files = [...this.#cluster.eventFiles(), ...this.#loadEvents].map((path) => readEvents(path));
     let count = 0;
     for (const event of mergeEvents([...files, this.#events.values()])) {
       this.#context.emit(event);

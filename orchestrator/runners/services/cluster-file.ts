@@ -1,7 +1,6 @@
 // The configuration of the five nodes of docker-compose.yml. It is planned like an experiment, so that options have
 // the same defaults and errors. node/host/compose-config.ts adds what differs each time a node starts.
 
-import { createHash } from 'node:crypto';
 import { assert } from '../../../node/assert.ts';
 import type { ClusterFile } from '../../../node/replica-config.ts';
 import { BUILTINS, createRegistry, named } from '../../builtins.ts';
@@ -14,7 +13,13 @@ import { filesBeside } from '../experiment-files.ts';
 export const CLUSTER_NODES = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const REQUEST_TIMEOUT_MS = 10_000;
 const MAX_PENDING = 10_000;
-const HASH_CHARACTERS = 8;
+/** The names of the folders in which release 0.1.0 has left logs. Every later version goes on with them. */
+const RUNS: { readonly [protocol: string]: string } = {
+  raft: 'raft-a220c555',
+  paxos: 'paxos-83c4fbe6',
+  stick: 'stick-799b1094',
+  yasp: 'yasp-fd1d0ef8',
+};
 
 /** Throws a LabError for an unknown protocol. */
 export function clusterFile(protocol: string): ClusterFile {
@@ -32,14 +37,11 @@ export function clusterFile(protocol: string): ClusterFile {
   });
   assert(plan?.nodes.length === CLUSTER_NODES.length, 'docker-compose.yml has other nodes');
   const { self: _self, joining: _joining, run: _run, ...seat } = replicaConfigOf(plan, 'n1');
-  const shared = { protocol: plan.protocol, seat, fsyncMs: plan.fsyncMs };
-  // The name of the run depends on the options, because nodes with other options must not read this log.
-  const hash = createHash('sha256').update(JSON.stringify(shared)).digest('hex');
-  const run = `${plan.protocol}-${hash.slice(0, HASH_CHARACTERS)}`;
   return {
     version: 1,
-    ...shared,
-    seat: { ...seat, run },
+    protocol,
+    fsyncMs: plan.fsyncMs,
+    seat: { ...seat, run: RUNS[protocol] ?? protocol },
     seed: plan.seed,
     detail: 'totals',
     maxPending: MAX_PENDING,

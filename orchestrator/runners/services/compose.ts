@@ -25,10 +25,10 @@ const PROGRESS = [
 type Ended = { readonly code: number | null; readonly stdout: string; readonly stderr: string };
 type Finding = { readonly argv: readonly string[]; readonly found: string | null };
 
-function run(argv: readonly string[], withinMs: number): Promise<Ended> {
+function run(argv: readonly string[], withinMs: number, env = process.env): Promise<Ended> {
   const [program = '', ...rest] = argv;
   return new Promise((resolve, reject) => {
-    const child = spawn(program, rest, { cwd: PACKAGE_ROOT, stdio: ['ignore', 'pipe', 'pipe'] });
+    const child = spawn(program, rest, { cwd: PACKAGE_ROOT, env, stdio: ['ignore', 'pipe', 'pipe'] });
     // The timeout of spawn() would keep this process alive even when the program does not exist.
     const late = setTimeout(() => child.kill(), withinMs);
     const said = { stdout: '', stderr: '' };
@@ -69,8 +69,9 @@ export async function findCompose(): Promise<Compose> {
   throw new LabError('machine-lacks', `Docker Compose ${old.found} is too old: ${OLDEST.join('.')} is needed`, REMEDY);
 }
 
-/** version: such as 'v2.40.3' or '2.40.3+ds1'. */
+/** version: such as 'v2.40.3' or '2.40.3+ds1'. Builds from source, such as that of conda-forge, say 'dev'. */
 export function isNewEnough(version: string): boolean {
+  if (version === 'dev') return true;
   const [, major, minor] = /^v?(\d+)\.(\d+)/.exec(version) ?? [];
   return Number(major) > OLDEST[0] || (Number(major) === OLDEST[0] && Number(minor) >= OLDEST[1]);
 }
@@ -78,10 +79,21 @@ export function isNewEnough(version: string): boolean {
 export class Compose {
   readonly version: string;
   readonly #argv: readonly string[];
+  readonly #env = { ...process.env };
 
   constructor(argv: readonly string[], version: string) {
     this.#argv = argv;
     this.version = version;
+  }
+
+  /** Sets variables for all later calls. */
+  setVariables(variables: { readonly [name: string]: string }): void {
+    Object.assign(this.#env, variables);
+  }
+
+  async project(): Promise<string> {
+    const config = await this.#ask('reading docker-compose.yml', ['config', '--format', 'json']);
+    return (JSON.parse(config) as { readonly name: string }).name;
   }
 
   /** The names of the services that run. */
@@ -152,7 +164,7 @@ export class Compose {
   }
 
   #run(argv: readonly string[], withinMs: number): Promise<Ended> {
-    return run([...this.#argv, '--ansi', 'never', '--progress', 'plain', ...argv], withinMs);
+    return run([...this.#argv, '--ansi', 'never', '--progress', 'plain', ...argv], withinMs, this.#env);
   }
 }
 

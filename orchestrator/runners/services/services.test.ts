@@ -137,6 +137,7 @@ describe('Compose', () => {
     ['2.26.1+ds1', true],
     ['5.0.1', true],
     ['2.19.9', false],
+    ['dev', true],
     ['1.29.2', false],
     ['', false],
   ])('%s is new enough: %s', (version, enough) => {
@@ -240,4 +241,6 @@ test('the nodes of another protocol keep their log elsewhere', () => {
   const [first, again, other] = [clusterFile('raft'), clusterFile('raft'), clusterFile('paxos')];
   expect(first).toEqual(again);
   expect(first.seat.run).not.toBe(other.seat.run);
+  // Of release 0.1.0, whose logs every later version opens.
+  expect([first, other].map(({ seat }) => seat.run)).toEqual(['raft-a220c555', 'paxos-83c4fbe6']);
 });

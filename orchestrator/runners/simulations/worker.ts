@@ -8,22 +8,25 @@ import { isViolation, judge } from '../../judge.ts';
 import type { Plan } from '../../kinds.ts';
 import { ElectionTimes } from '../../metrics/elections/election-times.ts';
 import { createSimulator } from '../../simulate.ts';
+import type { Swap } from '../../spool/spool.ts';
 import { valueOf } from '../../studies/gate/figures.ts';
 import { NODE_BYTES } from '../bytes.ts';
 import { heapMemory } from '../heap.ts';
 import { loadPlugins } from '../plugins/with-sinks.ts';
+import { withSwap } from '../swap-file.ts';
 import type { WorkerLine } from './pool.ts';
 
 const { registry } = await loadPlugins(process.argv.slice(2));
 const simulator = createSimulator(NODE_BYTES, () => Promise.resolve(), registry, heapMemory);
 
-async function measure(planned: Plan): Promise<WorkerLine> {
+async function measure(planned: Plan, swap: Swap): Promise<WorkerLine> {
   // No figure needs every message. Only the attribution of latency does, which nobody asks for here.
   const plan: Plan = { ...planned, detail: 'sampled' };
   const judgement = judge(plan, {
     protocol: named(registry.protocols, plan.protocol, 'protocol'),
     workload: named(registry.workloads, plan.load.workload, 'workload'),
     checks: registry.checks,
+    swap,
   });
   const elections = new ElectionTimes();
   await simulator.run(plan, {
@@ -51,6 +54,6 @@ function failed(error: unknown): WorkerLine {
 }
 
 for await (const line of createInterface({ input: process.stdin })) {
-  const answer = await measure(JSON.parse(line) as Plan).catch(failed);
+  const answer = await withSwap((swap) => measure(JSON.parse(line) as Plan, swap)).catch(failed);
   process.stdout.write(`${JSON.stringify(answer)}\n`);
 }

@@ -8,6 +8,7 @@ import type { Sink } from '../../kinds.ts';
 import { History } from '../../sinks/run-files/history.ts';
 import { writeManifest } from '../results/manifest.ts';
 import { LineFile } from '../run/event-file.ts';
+import { SwapFile } from '../swap-file.ts';
 
 export const files: Sink = {
   name: 'files',
@@ -18,7 +19,8 @@ export const files: Sink = {
     const events = new LineFile(join(folder, 'events.ndjson'));
     const lines = new LineFile(join(folder, 'history.ndjson'));
     const history = new History((line) => lines.write(line));
-    const derived = new Derived(plan);
+    const swap = new SwapFile(folder);
+    const derived = new Derived(plan, swap);
     return {
       write(event) {
         events.write(event);
@@ -29,9 +31,11 @@ export const files: Sink = {
         history.finish();
         events.close();
         lines.close();
-        writeFileSync(join(folder, 'samples.parquet'), await derived.samples.encode());
+        const { fileWriter } = await import('hyparquet-writer');
+        await derived.samples.write(fileWriter(join(folder, 'samples.parquet')));
         for (const [name, text] of Object.entries(await derived.texts(summary)))
           writeFileSync(join(folder, name), text);
+        swap.close();
         await writeManifest(folder);
       },
     };

@@ -4,6 +4,7 @@
 import { csvLine } from '../../format/csv.ts';
 import type { LabEvent, Plan, Summary } from '../../kinds.ts';
 import { summaryCsv } from '../../report/summary-csv.ts';
+import type { Swap } from '../../spool/spool.ts';
 import { encodeHistograms } from './histograms.ts';
 import { Samples } from './samples.ts';
 
@@ -11,8 +12,8 @@ export class Derived {
   readonly samples: Samples;
   readonly #clockErrors: string[] = [csvLine(['atMs', 'node', 'life', 'errorMs'])];
 
-  constructor(plan: Plan) {
-    this.samples = new Samples(plan);
+  constructor(plan: Plan, swap: Swap) {
+    this.samples = new Samples(plan, swap);
   }
 
   observe(event: LabEvent): void {

@@ -4,59 +4,45 @@
 
 import type { Sample } from './samples.ts';
 
-const DIGITS = 3;
 const MAX_US = 3_600_000_000;
-
-type HistogramRow = {
-  readonly figure: 'commit' | 'service';
-  /** null: all regions. */
-  readonly region: string | null;
-  readonly ok: number;
-  readonly unknown: number;
-  readonly failed: number;
-  readonly histogram: string;
-};
+const FORM = {
+  bitBucketSize: 64,
+  lowestDiscernibleValue: 1,
+  highestTrackableValue: MAX_US,
+  numberOfSignificantValueDigits: 3,
+  useWebAssembly: false,
+} as const;
+const COUNTED_AS = { ok: 'ok', unknown: 'unknown', open: 'unknown', fail: 'failed' } as const;
 
 /** Encodes the samples that belong to the measure window. */
-export async function encodeHistograms(samples: readonly Sample[]): Promise<string> {
-  const hdr = await import('hdr-histogram-js');
-  const measured = samples.filter((sample) => sample.measured);
-  const regions = [null, ...new Set(measured.map(({ region }) => region))];
-  const rows = (['commit', 'service'] as const).flatMap((figure) =>
-    regions.map((region): HistogramRow => {
-      const some = region === null ? measured : measured.filter((sample) => sample.region === region);
-      const count = (...outcomes: readonly Sample['outcome'][]) =>
-        some.filter(({ outcome }) => outcomes.includes(outcome)).length;
-      return {
-        figure,
-        region,
-        ok: count('ok'),
-        unknown: count('unknown', 'open'),
-        failed: count('fail'),
-        histogram: encoded(hdr, some, figure === 'commit' ? 'latencyMs' : 'serviceMs'),
-      };
-    }),
+export async function encodeHistograms(samples: Iterable<Sample>): Promise<string> {
+  const { build, encodeIntoCompressedBase64 } = await import('hdr-histogram-js');
+  const fresh = () => ({ counts: { ok: 0, unknown: 0, failed: 0 }, commit: build(FORM), service: build(FORM) });
+  const all = fresh();
+  const regions = new Map<string | null, typeof all>([[null, all]]);
+  for (const { measured, region, outcome, latencyMs, serviceMs } of samples) {
+    if (!measured) continue;
+    const own = regions.get(region) ?? fresh();
+    regions.set(region, own);
+    for (const { counts, commit, service } of [all, own]) {
+      counts[COUNTED_AS[outcome]]++;
+      if (outcome !== 'ok' || latencyMs === null || serviceMs === null) continue;
+      commit.recordValue(microseconds(latencyMs));
+      service.recordValue(microseconds(serviceMs));
+    }
+  }
+  const histograms = (['commit', 'service'] as const).flatMap((figure) =>
+    [...regions].map(([region, of]) => ({
+      figure,
+      region,
+      ...of.counts,
+      histogram: encodeIntoCompressedBase64(of[figure]),
+    })),
   );
-  const file = { version: 1, unit: 'us', encoding: 'HdrHistogram V2, deflated, base64', histograms: rows };
+  const file = { version: 1, unit: 'us', encoding: 'HdrHistogram V2, deflated, base64', histograms };
   return `${JSON.stringify(file, null, 2)}\n`;
 }
 
-function encoded(
-  { build, encodeIntoCompressedBase64 }: typeof import('hdr-histogram-js'),
-  samples: readonly Sample[],
-  field: 'latencyMs' | 'serviceMs',
-): string {
-  const histogram = build({
-    bitBucketSize: 64,
-    lowestDiscernibleValue: 1,
-    highestTrackableValue: MAX_US,
-    numberOfSignificantValueDigits: DIGITS,
-    useWebAssembly: false,
-  });
-  for (const sample of samples) {
-    const valueMs = sample[field];
-    if (sample.outcome === 'ok' && valueMs !== null)
-      histogram.recordValue(Math.min(MAX_US, Math.max(0, Math.round(valueMs * 1000))));
-  }
-  return encodeIntoCompressedBase64(histogram);
+function microseconds(ms: number): number {
+  return Math.min(MAX_US, Math.max(0, Math.round(ms * 1000)));
 }

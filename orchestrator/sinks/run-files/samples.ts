@@ -1,9 +1,10 @@
 // samples.parquet has a row for each command that a client sent, including the warm-up, so that other tools can
 // compute any latency. Rows are in the order of the first attempts. Times are in ms since the start of the run.
 
-import type { ColumnSource } from 'hyparquet-writer';
+import type { Writer } from 'hyparquet-writer';
 import type { LabEvent, Plan } from '../../kinds.ts';
 import { isIn, measureWindow } from '../../metrics/commands.ts';
+import { Spool, type Swap } from '../../spool/spool.ts';
 
 export type Sample = {
   readonly id: string;
@@ -48,12 +49,15 @@ const COLUMNS: { readonly [column in keyof Sample]: 'STRING' | 'DOUBLE' | 'INT32
   measured: 'BOOLEAN',
 };
 
+const ROWS_IN_GROUP = 10_000;
+
 export class Samples {
-  readonly rows: Sample[] = [];
+  readonly rows: Spool<Sample>;
   readonly #plan: Plan;
   readonly #open = new Map<string, Sample>();
 
-  constructor(plan: Plan) {
+  constructor(plan: Plan, swap: Swap) {
+    this.rows = new Spool(swap, { isOpen: ({ outcome }) => outcome === 'open' });
     this.#plan = plan;
   }
 
@@ -105,20 +109,24 @@ export class Samples {
     }
   }
 
-  async encode(): Promise<Uint8Array> {
+  async write(writer: Writer): Promise<void> {
     // Imported late, because only the end of a run needs it.
-    const { parquetWriteBuffer } = await import('hyparquet-writer');
-    const columnData = Object.entries(COLUMNS).map(([name, type]): ColumnSource => ({
-      name,
-      type,
-      data: this.rows.map((row) => row[name as keyof Sample]),
-    }));
-    return new Uint8Array(parquetWriteBuffer({ columnData, createdBy: 'consensus-lab' }));
+    const { parquetWriteRows } = await import('hyparquet-writer');
+    const columns = Object.entries(COLUMNS).map(([name, type]) => ({ name, type }));
+    const { rows } = this;
+    await parquetWriteRows({ writer, rows, columns, rowGroupSize: ROWS_IN_GROUP, createdBy: 'consensus-lab' });
   }
 }
 
-/** Reads the rows of a samples.parquet. Rejects when the file is none. */
-export async function decodeSamples(bytes: Uint8Array): Promise<readonly Sample[]> {
-  const { parquetReadObjects } = await import('hyparquet');
-  return (await parquetReadObjects({ file: new Uint8Array(bytes).buffer })) as unknown as readonly Sample[];
+/** Reads the rows of a samples.parquet, some at a time. Throws when the file is none. */
+export async function* decodeSamples(bytes: Uint8Array): AsyncGenerator<readonly Sample[], void> {
+  const { parquetMetadata, parquetReadObjects } = await import('hyparquet');
+  const file = new Uint8Array(bytes).buffer;
+  const metadata = parquetMetadata(file);
+  let rowEnd = 0;
+  for (const { num_rows: rows } of metadata.row_groups) {
+    const rowStart = rowEnd;
+    rowEnd += Number(rows);
+    yield (await parquetReadObjects({ file, metadata, rowStart, rowEnd })) as unknown as readonly Sample[];
+  }
 }

@@ -4,14 +4,23 @@
 
 import type { AnyProtocol, Json, NodeId } from '../../../node/contract.ts';
 import { leads } from '../../../node/leads.ts';
-import { changesMembers, survivesLostDisk } from '../../../node/options.ts';
+import { changesMembers, survivesLostDisk, transfersLeadership } from '../../../node/options.ts';
 import { factsOf } from '../../metrics/closed-form/facts.ts';
 import { explorationOf, openExplorer } from '../explore/exploration.ts';
 import type { Found } from '../explore/explorer.ts';
 import { amongNonsense } from './nonsense.ts';
 import { findings, planOf, violations } from './trial.ts';
 import type { Outcome, RunTrial, Scene } from './trial.ts';
-import { clockTrouble, crashes, lostDisks, partitions, reconfigurations, SPARES, TROUBLE } from './trouble.ts';
+import {
+  clockTrouble,
+  crashes,
+  handOvers,
+  lostDisks,
+  partitions,
+  reconfigurations,
+  SPARES,
+  TROUBLE,
+} from './trouble.ts';
 
 /** problems: empty where the protocol conforms. found: violations of what it does not claim. */
 export type Sighting = { readonly problems: readonly string[]; readonly found: readonly string[] };
@@ -253,9 +262,10 @@ const oneCutLink: ConformanceScene = {
 };
 
 const crashing: ConformanceScene = {
-  title: 'a crash inside a flush loses nothing durable, and it recovers',
+  title: 'a crash inside a flush or a compaction loses nothing durable, and it recovers',
   seeded: true,
-  run: async (protocol, seed, trial) => recovered(await trial(protocol, { ...TROUBLED, seed, actions: crashes(seed) })),
+  run: async (protocol, seed, trial) =>
+    recovered(await trial(protocol, { ...TROUBLED, seed, compactAfterBytes: 500, actions: crashes(seed) })),
 };
 
 const losingDisks: ConformanceScene = {
@@ -281,7 +291,8 @@ const changing: ConformanceScene = {
   run: async (protocol, seed, trial) => {
     let changed = 0;
     const restarts = protocol.restartable === false ? [] : crashes(seed);
-    const actions = [...reconfigurations(seed), ...restarts, ...partitions(seed)].sort((a, b) => a.atMs - b.atMs);
+    // The first change does not enlarge the cluster, which a protocol with quorums of fixed sizes has to refuse.
+    const actions = [...reconfigurations(seed, 1), ...restarts, ...partitions(seed)].sort((a, b) => a.atMs - b.atMs);
     const outcome = await trial(
       protocol,
       { ...TROUBLED, seed, spares: SPARES.length, link: { ...BAD_LINK, corruptPct: 0 }, actions },
@@ -292,6 +303,16 @@ const changing: ConformanceScene = {
     // Without a leader, competing proposers on lossy links can keep a change out of the log all the time.
     const leaderless = protocol.leadership?.(outcome.plan.options) === 'none';
     return claimsKept(outcome, broken([changed > 0 || leaderless, 'no change of membership was answered with ok']));
+  },
+};
+
+const handingOver: ConformanceScene = {
+  title: 'keeps its claims while its leaders hand over again and again, under crashes and partitions, and recovers',
+  seeded: true,
+  run: async (protocol, seed, trial) => {
+    const restarts = protocol.restartable === false ? [] : crashes(seed);
+    const actions = [...handOvers(seed), ...restarts, ...partitions(seed)].sort((a, b) => a.atMs - b.atMs);
+    return recovered(await trial(protocol, { ...TROUBLED, seed, actions }));
   },
 };
 
@@ -360,6 +381,7 @@ const shortConversations: ConformanceScene = {
       slowDisks: 0,
       wipes: 0,
       duplicates: false,
+      together: 1,
       atOnce: [],
     };
     const explorer = openExplorer(
@@ -396,6 +418,7 @@ export function scenesOf(protocol: AnyProtocol): readonly ConformanceScene[] {
     ...(restartable ? [crashing, everything] : []),
     ...(survivesLostDisk(protocol, protocol.defaults as Json) ? [losingDisks] : []),
     ...(changesMembers(protocol, protocol.defaults as Json) ? [changing] : []),
+    ...(transfersLeadership(protocol, protocol.defaults as Json) ? [handingOver] : []),
     drifting,
     jumping,
     messageSize,

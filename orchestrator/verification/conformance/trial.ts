@@ -6,7 +6,7 @@ import type { AnyProtocol, Claim, CommandId, Json, NodeId, Problem } from '../..
 import { randomStream } from '../../../node/kit/random.ts';
 import { mergeOptions } from '../../../node/options.ts';
 import type { Bytes } from '../../../node/wire.ts';
-import { CHECKS } from '../../checks/all.ts';
+import { CHECKS, isTraffic } from '../../checks/all.ts';
 import type { Action, LabEvent, Plan, Verdict } from '../../kinds.ts';
 import { factsOf } from '../../metrics/closed-form/facts.ts';
 import { createSimulator } from '../../simulate.ts';
@@ -39,6 +39,7 @@ export type Scene = {
   readonly driftPpm?: number;
   readonly options?: Json;
   readonly fsyncMs?: number;
+  readonly compactAfterBytes?: number | undefined;
   readonly ratePerSecond?: number;
   readonly measureMs?: number;
   readonly settleMs?: number;
@@ -100,6 +101,7 @@ function resolvedPlan(
     maxMessageBytes: scene.maxMessageBytes ?? 60_000,
     frameBytes: 1_400,
     fsyncMs: scene.fsyncMs ?? 2,
+    ...(scene.compactAfterBytes === undefined ? {} : { compactAfterBytes: scene.compactAfterBytes }),
     load: {
       workload: register.name,
       params: { keys: 4, reads: 30, cas: 20 },
@@ -176,13 +178,15 @@ async function runTrial(
   const logged = new Set<CommandId>();
   const lives = new Map<NodeId, { life: number; commits: number }>();
   const emit = (event: LabEvent) => {
+    if (isTraffic(event)) return see(event);
     for (const check of checks) check.observe(event);
     if (event.type === 'invoke') asked.set(event.command.id, event);
     else if (event.type === 'reply') replies.push(event);
     else if (event.type === 'committed') {
       if (event.command !== null) logged.add(event.command.id);
       const before = lives.get(event.node);
-      lives.set(event.node, { life: event.life, commits: before?.life === event.life ? before.commits + 1 : 1 });
+      if (before?.life === event.life) before.commits++;
+      else lives.set(event.node, { life: event.life, commits: 1 });
     }
     see(event);
   };

@@ -47,7 +47,7 @@ export function lostDisks(seed: string): readonly Timed[] {
  * Successive changes of membership, mostly of several nodes and at inconvenient times: they may remove the leader, add
  * nodes that are down, and leave removed nodes running. Five nodes and five spares take part.
  */
-export function reconfigurations(seed: string): readonly Timed[] {
+export function reconfigurations(seed: string, mostAddedFirst = Infinity): readonly Timed[] {
   const random = randomStream(seed, 'reconfigurations');
   const actions: Timed[] = [];
   let members: readonly NodeId[] = NODES;
@@ -55,7 +55,8 @@ export function reconfigurations(seed: string): readonly Timed[] {
   for (const node of SPARES) actions.push({ atMs: between(random, 1_000, 4_000), action: { type: 'start', node } });
   // The first change comes before all other faults, so that at least one succeeds.
   for (let atMs = 1_500; atMs < TROUBLE.toMs - 1_000; atMs += between(random, 200, 3_000)) {
-    const add = drawn([...NODES, ...SPARES].filter((node) => !members.includes(node)));
+    const outside = [...NODES, ...SPARES].filter((node) => !members.includes(node));
+    const add = drawn(outside).slice(0, atMs === 1_500 ? mostAddedFirst : Infinity);
     const remove = atMs === 1_500 ? ['n1'] : drawn(members).slice(0, members.length + add.length - 1);
     if (add.length + remove.length === 0) continue;
     actions.push({ atMs, action: { type: 'reconfigure', add, remove } });
@@ -63,6 +64,17 @@ export function reconfigurations(seed: string): readonly Timed[] {
     members = [...members.filter((node) => !remove.includes(node)), ...add];
   }
   return actions.sort((a, b) => a.atMs - b.atMs);
+}
+
+/** The leader is asked again and again to hand over, to a certain node or to anybody. */
+export function handOvers(seed: string): readonly Timed[] {
+  const random = randomStream(seed, 'hand-overs');
+  const actions: Timed[] = [];
+  for (let atMs = 1_500; atMs < TROUBLE.toMs; atMs += between(random, 100, 2_000)) {
+    const node = random() < 0.5 ? 'any' : (NODES[Math.floor(random() * NODES.length)] ?? 'any');
+    actions.push({ atMs, action: { type: 'transfer', node } });
+  }
+  return actions;
 }
 
 /** Successive partitions between two random sides, in one direction or both. */

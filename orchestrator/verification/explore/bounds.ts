@@ -15,6 +15,8 @@ export type Bounds = {
    * grows, so there are fewer states.
    */
   readonly duplicates: boolean;
+  /** The most messages that a node handles in one turn, as a host does when they arrive while it is busy. */
+  readonly together: number;
   /**
    * Names of messages that arrive within the step that sends them, in the order of their receivers, and are never lost.
    */
@@ -26,7 +28,7 @@ export type Bounds = {
 };
 
 /** Each budget has 4 bits of the word, the set of commands has 8. */
-export const MOST = { nodes: 7, commands: 8, budget: 15 } as const;
+export const MOST = { nodes: 7, commands: 8, budget: 15, together: 4 } as const;
 
 // One unit of each budget, and the first command that was not submitted yet.
 export const CRASH = 1;

@@ -13,8 +13,12 @@ export type CrashPoint = { readonly flush: number; readonly keep: number };
 /** disk: whether the disk falls behind from here on. crash: a crash during the processing of the input. */
 type How = { readonly disk?: 'slow'; readonly crash?: CrashPoint };
 
+export type Sent = { readonly from: NodeId; readonly message: Json };
+
 export type Choice = { readonly node: NodeId } & (
-  | ({ readonly do: 'deliver'; readonly from: NodeId; readonly message: Json } & How)
+  | ({ readonly do: 'deliver' } & Sent & How)
+  /** Several messages in one turn. */
+  | ({ readonly do: 'together'; readonly messages: readonly Sent[] } & How)
   | ({ readonly do: 'fire'; readonly timer: string } & How)
   | ({ readonly do: 'submit'; readonly command: CommandId } & How)
   | { readonly do: 'flush'; readonly crash?: CrashPoint }
@@ -35,6 +39,10 @@ export function choiceOf(move: Move, locals: LocalStates): Choice {
   switch (input.type) {
     case 'message':
       return { node, do: 'deliver', from: input.from, message: JSON.parse(input.text) as Json, ...how };
+    case 'messages': {
+      const messages = input.messages.map(({ from, text }) => ({ from, message: JSON.parse(text) as Json }));
+      return { node, do: 'together', messages, ...how };
+    }
     case 'timer':
       return { node, do: 'fire', timer: input.name, ...how };
     case 'command':

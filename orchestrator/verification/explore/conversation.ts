@@ -6,8 +6,8 @@ import type { Command, CommandId, Json, NodeId, Status } from '../../../node/con
 import { LabError } from '../../errors.ts';
 import type { LabEvent } from '../../kinds.ts';
 import type { Bounds } from './bounds.ts';
-import type { Choice, CrashPoint } from './choices.ts';
-import { EMPTY_DISK, Life } from './life.ts';
+import type { Choice, CrashPoint, Sent } from './choices.ts';
+import { EMPTY_DISK, lackOfCopies, Life } from './life.ts';
 import type { LifeStart, LifeEvent, Input, Setting } from './life.ts';
 import { inWords, isNamed, messageInWords, nameOf } from './message-wording.ts';
 import { orderAtOnce } from './successors.ts';
@@ -25,6 +25,8 @@ export class Conversation {
   readonly events: LabEvent[] = [];
   /** The part of the contract that a machine broke. */
   failed: string | null = null;
+  /** Why a commit would be lost with a minority of the disks. */
+  lackOfCopies: string | null = null;
   readonly #nodes = new Map<NodeId, { life: Life; number: number }>();
   #letters: Letter[] = [];
   /** Open commands, each with the node that was asked. */
@@ -174,15 +176,19 @@ export class Conversation {
       this.#asked.set(command.id, node);
       return { type: 'command', command };
     }
-    const text = JSON.stringify(choice.message);
-    const letter = this.#letters.find(
-      ({ from, to, text: other }) => from === choice.from && to === node && other === text,
-    );
+    if (choice.do === 'deliver') return { type: 'message', ...this.#taken(node, choice) };
+    return { type: 'messages', messages: choice.messages.map((message) => this.#taken(node, message)) };
+  }
+
+  /** Takes a message off the way. */
+  #taken(node: NodeId, { from: sender, message }: Sent): { readonly from: NodeId; readonly text: string } {
+    const text = JSON.stringify(message);
+    const letter = this.#letters.find(({ from, to, text: other }) => from === sender && to === node && other === text);
     if (letter === undefined)
-      throw cannotBe(`step ${this.#step}: ${choice.from} has sent no such message to ${node}: ${text}`);
+      throw cannotBe(`step ${this.#step}: ${sender} has sent no such message to ${node}: ${text}`);
     if (!this.#bounds.duplicates) this.#letters = this.#letters.filter((other) => other !== letter);
     this.#received(letter);
-    return { type: 'message', from: choice.from, text };
+    return { from: sender, text };
   }
 
   #invoke({ id, op }: Command): void {
@@ -248,6 +254,8 @@ export class Conversation {
       case 'committed': {
         const { command, at } = event;
         say(`commits ${at.epoch}.${at.slot} ${command?.id ?? 'nothing'}`);
+        const lives = [...this.#nodes.values()].map((other) => other.life);
+        this.lackOfCopies ??= lackOfCopies(node, event, lives);
         this.#emit(node, life, { type: 'committed', command, at, value: null });
         if (command === null || this.#asked.get(command.id) !== node) return;
         this.#asked.delete(command.id);
@@ -281,6 +289,10 @@ function whatHappens(choice: Exclude<Choice, { readonly do: 'restart' | 'wipe' }
   switch (choice.do) {
     case 'deliver':
       return `gets from ${choice.from}: ${messageInWords(choice.message)}`;
+    case 'together':
+      return `gets in one turn ${choice.messages
+        .map(({ from, message }) => `from ${from}: ${messageInWords(message)}`)
+        .join('; ')}`;
     case 'fire':
       return `fires ${choice.timer}`;
     case 'submit':

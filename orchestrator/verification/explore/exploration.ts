@@ -3,8 +3,9 @@
 
 import type { AnyProtocol, Claim, Command, Json, NodeId } from '../../../node/contract.ts';
 import { commandOf } from '../../../node/kit/shape.ts';
-import { mergeOptions } from '../../../node/options.ts';
+import { mergeOptions, survivesLostDisk } from '../../../node/options.ts';
 import { CHECKS } from '../../checks/all.ts';
+import { NAME as REDUNDANCY } from '../../checks/redundancy.ts';
 import { LabError } from '../../errors.ts';
 import type { Plan, Verdict } from '../../kinds.ts';
 import { factsOf } from '../../metrics/closed-form/facts.ts';
@@ -29,6 +30,8 @@ export type Request = {
   readonly leader: NodeId | null;
   readonly bounds: Bounds;
   readonly maxMessageBytes: number;
+  /** Entries after which logs are compacted; absent: never. */
+  readonly compactAfter?: number;
   /** Entries on the disk of each node at the begin; nodes that are not named have none. */
   readonly disks: { readonly [node: NodeId]: readonly Json[] };
 };
@@ -46,6 +49,7 @@ export function explorationOf({
   leader,
   bounds,
   maxMessageBytes,
+  compactAfter = 0,
   disks,
 }: Request): Exploration {
   const base: Plan = {
@@ -71,6 +75,7 @@ export function explorationOf({
     nodes: ids,
     addresses: Object.fromEntries(plan.nodes.map(({ id, address }) => [id, address])),
     maxMessageBytes,
+    compactAfter,
     commands: commandsOf(bounds.commands),
     before: Object.values(disks).flatMap((entries) => entries.flatMap(commandsIn)),
     epochMs: EPOCH_MS,
@@ -114,8 +119,14 @@ export function converse(
   choices: readonly Choice[],
 ): { readonly conversation: Conversation; readonly violated: readonly Verdict[] } {
   const conversation = new Conversation(setting, bounds);
+  const survives = bounds.wipes === 0 && survivesLostDisk(setting.protocol, plan.options);
   const checks = CHECKS.map((check) => check.begin(plan, register.model));
   for (const choice of choices) conversation.perform(choice);
   for (const event of conversation.events) for (const check of checks) check.observe(event);
-  return { conversation, violated: checks.map((check) => check.finish()).filter(({ valid }) => valid === false) };
+  const violated = checks.map((check) => check.finish()).filter(({ valid }) => valid === false);
+  const because = survives ? conversation.lackOfCopies : null;
+  return {
+    conversation,
+    violated: because === null ? violated : [...violated, { ...REDUNDANCY, valid: false, because }],
+  };
 }

@@ -22,6 +22,7 @@ export type FoundFile = {
   readonly nodes: number;
   readonly leader: NodeId | null;
   readonly maxMessageBytes: number;
+  readonly compactAfter: number;
   readonly bounds: Bounds;
   readonly disks: { readonly [node: NodeId]: readonly Json[] };
   readonly found: readonly Finding[];
@@ -29,6 +30,7 @@ export type FoundFile = {
 
 const count = (most: number) => z.number().int().min(0).max(most);
 const crash = z.object({ flush: count(1_000), keep: count(1_000_000) });
+const sent = { from: z.string(), message: z.json() };
 const how = { node: z.string(), disk: z.literal('slow').optional(), crash: crash.optional() };
 
 const shape = z.object({
@@ -38,6 +40,7 @@ const shape = z.object({
   nodes: count(MOST.nodes).min(1),
   leader: z.string().nullable(),
   maxMessageBytes: count(60_000).min(256),
+  compactAfter: count(1_000_000).default(0),
   bounds: z.object({
     commands: count(MOST.commands),
     crashes: count(MOST.budget),
@@ -46,6 +49,7 @@ const shape = z.object({
     clockMs: z.number().min(0),
     slowDisks: count(MOST.budget),
     duplicates: z.boolean(),
+    together: count(MOST.together).min(1).default(1),
     atOnce: z.array(z.string()),
   }),
   disks: z.record(z.string(), z.array(z.json())),
@@ -56,7 +60,8 @@ const shape = z.object({
       because: z.string(),
       choices: z.array(
         z.discriminatedUnion('do', [
-          z.object({ ...how, do: z.literal('deliver'), from: z.string(), message: z.json() }),
+          z.object({ ...how, ...sent, do: z.literal('deliver') }),
+          z.object({ ...how, do: z.literal('together'), messages: z.array(z.object(sent)) }),
           z.object({ ...how, do: z.literal('fire'), timer: z.string() }),
           z.object({ ...how, do: z.literal('submit'), command: z.string() }),
           z.object({ node: z.string(), do: z.literal('flush'), crash: crash.optional() }),

@@ -17,7 +17,7 @@ import type {
   Position,
   Status,
 } from '../../../node/contract.ts';
-import { utf8Bytes } from '../../../node/wire.ts';
+import { jsonBytes } from '../../../node/json-bytes.ts';
 
 /** What a life begins with: the entries on its disk as JSON texts, whether earlier ones were lost, and its clock. */
 export type LifeStart = { readonly entries: readonly string[]; readonly nowMs: number; readonly diskLost?: true };
@@ -29,6 +29,8 @@ export type Setting = {
   readonly nodes: readonly NodeId[];
   readonly addresses: { readonly [node: NodeId]: string };
   readonly maxMessageBytes: number;
+  /** A log is compacted when so many entries were written since the last time, or since the life began; 0: never. */
+  readonly compactAfter: number;
   /** The begin of the first life of each node; absent for an empty disk. */
   readonly starts: readonly (LifeStart | undefined)[];
   /** The commands that clients will submit. */
@@ -39,8 +41,11 @@ export type Setting = {
   readonly epochMs: number;
 };
 
+type Letter = { readonly from: NodeId; readonly text: string };
 export type Input =
-  | { readonly type: 'message'; readonly from: NodeId; readonly text: string }
+  | ({ readonly type: 'message' } & Letter)
+  /** Several messages in one turn, in this order. */
+  | { readonly type: 'messages'; readonly messages: readonly Letter[] }
   | { readonly type: 'timer'; readonly name: string }
   | { readonly type: 'command'; readonly command: Command }
   | { readonly type: 'flush' };
@@ -52,18 +57,38 @@ export type LifeEvent =
   | { readonly type: 'persisted'; readonly text: string; readonly replaces: boolean }
   | { readonly type: 'durable' }
   | { readonly type: 'placed'; readonly id: CommandId; readonly at: Position }
-  | { readonly type: 'committed'; readonly command: Command | null; readonly at: Position }
+  /** placed: whether the node had reported before that it stores this. */
+  | { readonly type: 'committed'; readonly command: Command | null; readonly at: Position; readonly placed: boolean }
   | { readonly type: 'rejected'; readonly id: CommandId; readonly reason: string }
   | { readonly type: 'status'; readonly status: Status }
   | { readonly type: 'trace'; readonly name: string; readonly detail?: Json | undefined }
   | { readonly type: 'failed'; readonly because: string };
 
-/** A part of a write that a crash either keeps or loses. */
-type Write = { readonly replaces: boolean; readonly texts: readonly string[] };
+/** A part of a write that a crash either keeps or loses. Nothing waits for a compaction. */
+type Write = { readonly replaces: boolean; readonly texts: readonly string[]; readonly compacts?: true };
 type Held = { readonly to: readonly NodeId[]; readonly text: string };
 
 /** A machine that takes more turns than this after one input sends itself messages forever. */
 const MOST_TURNS = 200;
+
+const valueOf = (id: CommandId | null, { epoch }: Position) => `${id ?? ''}@${epoch}`;
+
+export type Stored = Pick<Life, 'placed'> & { readonly committed: { readonly length: number } };
+
+/**
+ * Why this commit would be lost with a minority of the disks: too few nodes have stored it (checks/redundancy.ts).
+ * null: enough have, or the protocol does not report what it stores.
+ */
+export function lackOfCopies(node: NodeId, event: LifeEvent, nodes: readonly Stored[]): string | null {
+  if (event.type !== 'committed' || !event.placed) return null;
+  const { command, at } = event;
+  const value = valueOf(command?.id ?? null, at);
+  const copies = nodes.filter(({ committed, placed }) => committed.length >= at.slot || placed.get(at.slot) === value);
+  return copies.length > Math.floor((nodes.length - 1) / 2)
+    ? null
+    : `${node} commits ${command?.id ?? 'no command'} of epoch ${at.epoch} at slot ${at.slot}, which only ` +
+        `${copies.length} of ${nodes.length} nodes have stored`;
+}
 
 export class Life {
   readonly setting: Setting;
@@ -74,11 +99,15 @@ export class Life {
   readonly diskLost: boolean;
   durable: readonly string[];
   pending: Write[] = [];
+  /** Entries written since the last compaction. Counted only where `compactAfter` asks for it. */
+  written = 0;
   held: Held[] = [];
   timers = new Map<string, number>();
   alarms = new Map<string, number>();
   /** The commits of this life in the order of slots, as 'id@epoch'. */
   committed: string[] = [];
+  /** What it has stored and not committed, by slot, as 'id@epoch'. */
+  placed = new Map<number, string>();
   happened: LifeEvent[] = [];
   #inbox: string[] = [];
   #status: Status | null = null;
@@ -130,6 +159,8 @@ export class Life {
 
   #deliver(input: Exclude<Input, { type: 'flush' }>): void {
     if (input.type === 'message') this.machine.message(input.from, JSON.parse(input.text) as Json);
+    else if (input.type === 'messages')
+      for (const { from, text } of input.messages) this.machine.message(from, JSON.parse(text) as Json);
     else if (input.type === 'command') this.machine.commands([input.command]);
     else {
       const atMs = this.timers.get(input.name) ?? this.alarms.get(input.name);
@@ -145,6 +176,7 @@ export class Life {
     try {
       act();
       this.machine.turn?.();
+      if (this.setting.compactAfter > 0 && this.written >= this.setting.compactAfter) this.machine.compact?.();
       const status = this.machine.status();
       const before = this.#status;
       this.#status = status;
@@ -191,11 +223,12 @@ export class Life {
     }
   }
 
-  #write(replaces: boolean, entries: readonly Json[]): void {
+  #write(replaces: boolean, entries: readonly Json[], how: { readonly compacts?: true } = {}): void {
     const texts = entries.map((entry) => JSON.stringify(entry));
-    if (replaces) this.pending.push({ replaces, texts });
+    if (replaces) this.pending.push({ replaces, texts, ...how });
     else for (const text of texts) this.pending.push({ replaces, texts: [text] });
     for (const text of texts) this.happened.push({ type: 'persisted', text, replaces });
+    if (this.setting.compactAfter > 0) this.written = replaces ? 0 : this.written + texts.length;
   }
 
   #commit(command: Command | null, at: Position): void {
@@ -203,8 +236,10 @@ export class Life {
       at.slot === this.committed.length + 1,
       `${this.node} commits slot ${at.slot} after slot ${this.committed.length}`,
     );
-    this.committed.push(`${command?.id ?? ''}@${at.epoch}`);
-    this.happened.push({ type: 'committed', command, at });
+    const value = valueOf(command?.id ?? null, at);
+    this.committed.push(value);
+    this.happened.push({ type: 'committed', command, at, placed: this.placed.get(at.slot) === value });
+    this.placed.delete(at.slot);
   }
 
   #createEnv(): Env<Json, Json, Json> {
@@ -227,9 +262,10 @@ export class Life {
       random: () => 0.5,
       persist: (...entries) => this.#write(false, entries),
       checkpoint: (entries) => this.#write(true, entries),
+      compact: (entries) => this.#write(true, entries, { compacts: true }),
       send: (to, message) => {
         const text = JSON.stringify(message);
-        if (this.pending.length === 0) this.#leave(listOf(to), text);
+        if (this.pending.every(({ compacts }) => compacts)) this.#leave(listOf(to), text);
         else this.held.push({ to: listOf(to), text });
       },
       sendBeforeDurable: (to, message) => {
@@ -240,13 +276,15 @@ export class Life {
         this.#leave(listOf(to), JSON.stringify(message));
       },
       place: (id, at) => {
-        if (id !== null && at.slot > this.committed.length) this.happened.push({ type: 'placed', id, at });
+        if (at.slot <= this.committed.length) return;
+        this.placed.set(at.slot, valueOf(id, at));
+        if (id !== null) this.happened.push({ type: 'placed', id, at });
       },
       commit: (command, at) => this.#commit(command, at),
       reject: (id, reason) => this.happened.push({ type: 'rejected', id, reason }),
       // Clients of an exploration never read.
       serve: () => undefined,
-      sizeOf: (message) => utf8Bytes(JSON.stringify(message)),
+      sizeOf: jsonBytes,
       snapshot: () => ({
         state: [...this.committed],
         at: { epoch: Number(this.committed.at(-1)?.split('@').at(-1) ?? 0), slot: this.committed.length },

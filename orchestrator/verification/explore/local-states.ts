@@ -7,7 +7,7 @@ import type { NodeId } from '../../../node/contract.ts';
 import type { Bounds } from './bounds.ts';
 import { Identities } from './identities.ts';
 import { Life } from './life.ts';
-import type { LifeStart, LifeEvent, Input, Setting } from './life.ts';
+import type { LifeStart, LifeEvent, Input, Setting, Stored } from './life.ts';
 import type { Monitor } from './monitor.ts';
 
 export type Local = {
@@ -16,6 +16,7 @@ export type Local = {
   readonly timers: readonly number[];
   readonly alarm: number;
   readonly alarmMs: number;
+  readonly stored: Stored;
   /** Number of writes that are not durable yet. */
   readonly pending: number;
   /**
@@ -43,8 +44,14 @@ export type Outcome = {
 /** flush: number of the flush in which the crash happens, counted from 0 since the input. */
 export type Crash = { readonly flush: number; readonly keep: number; readonly outcome: Outcome };
 
-/** slow: the outcome with a disk that falls behind; null where nothing was written, or where no disk is ever slow. */
-export type Step = { readonly normal: Outcome; readonly slow: Outcome | null; readonly crashes: readonly Crash[] };
+export type Step = {
+  readonly normal: Outcome;
+  /** With a disk that falls behind; null where nothing was written, or where no disk is ever slow. */
+  readonly slow: Outcome | null;
+  readonly crashes: readonly Crash[];
+  /** Whether messages of one turn lead to nothing that they do not lead to one by one. */
+  readonly likeSingle: boolean;
+};
 
 /** Number of lives that are kept; others have to be replayed. */
 const MOST_KEPT = 2_000;
@@ -67,6 +74,8 @@ export class LocalStates {
   /** The first state for each whole state without one of its parts. */
   readonly #alike = new Map<number, number>();
   readonly #inputNumbers = new Map<string, number>([['flush', 0]]);
+  /** Inputs of several messages, by the input before the last message and that message. */
+  readonly #joined = new Map<number, number>();
   readonly #sayingNumbers = new Map<string, number>([['[]', 0]]);
   /** Known steps by local state and input. */
   readonly #steps: Map<number, Step>[] = [];
@@ -93,6 +102,23 @@ export class LocalStates {
     this.receivers.push(receiver);
     this.#inputNumbers.set(key, number);
     return number;
+  }
+
+  /** The input of these messages and one more, in one turn. */
+  together(input: number, message: number): number {
+    const key = input * 2 ** 26 + message;
+    let number = this.#joined.get(key);
+    if (number === undefined) {
+      const messages = [...this.#messagesOf(input), ...this.#messagesOf(message)];
+      number = this.inputNumber(`${input}, ${message}`, { type: 'messages', messages }, this.receivers[message]);
+      this.#joined.set(key, number);
+    }
+    return number;
+  }
+
+  #messagesOf(number: number): readonly { readonly from: NodeId; readonly text: string }[] {
+    const input = this.inputs[number];
+    return input?.type === 'message' ? [input] : input?.type === 'messages' ? input.messages : [];
   }
 
   /** The outcome of beginning a life. */
@@ -169,7 +195,35 @@ export class LocalStates {
       other.input(input, true, null);
       slow = this.#outcome(other, node, { from: local, input: number, slow: true }, other.happened);
     }
-    return { normal, slow, crashes };
+    const likeSingle = input.type === 'messages' && this.#followsSingly(local, input.messages, normal);
+    return { normal, slow, crashes, likeSingle };
+  }
+
+  /**
+   * Whether the messages lead to this outcome one by one as well. They may then send more, because a message that is
+   * lost later has the same effect as one that was not sent.
+   */
+  #followsSingly(local: number, messages: readonly { readonly from: NodeId; readonly text: string }[], whole: Outcome) {
+    const { node } = this.at(local);
+    const sent = new Set<number>();
+    let [to, said] = [local, 0];
+    const rejected: string[] = [];
+    for (const { from, text } of messages) {
+      const message = this.#messageNumber(this.setting.nodes.indexOf(from), this.#name(node), text);
+      const { normal } = this.step(to, message);
+      if (normal.failed !== null) return false;
+      to = normal.to;
+      said = this.#join(said, normal.said);
+      rejected.push(...normal.rejected);
+      for (const next of normal.sent) sent.add(next);
+    }
+    return (
+      whole.failed === null &&
+      whole.to === to &&
+      whole.said === said &&
+      whole.rejected.join() === rejected.join() &&
+      whole.sent.every((message) => sent.has(message))
+    );
   }
 
   readonly #join = (one: number, other: number): number =>
@@ -260,8 +314,10 @@ export class LocalStates {
    */
   #intern(life: Life, node: number, origin: Local['origin']): number {
     const names = this.#identities;
-    const { durable, pending, held, timers, alarms, nowMs, committed } = life;
-    const rest = { pending, held, alarms: inOrder(alarms), nowMs, committed, diskLost: life.diskLost };
+    const { durable, pending, written, held, timers, alarms, nowMs, committed, placed } = life;
+    const stored = [...placed].sort(([a], [b]) => a - b);
+    const { diskLost } = life;
+    const rest = { pending, written, held, alarms: inOrder(alarms), nowMs, committed, stored, diskLost };
     const most = `${node} ${names.ofState(life.machine, life.env)} ${names.ofState(rest, rest)}`;
     const disk = names.ofState(durable, durable);
     const set = names.ofState(inOrder(timers), timers);
@@ -287,6 +343,7 @@ export class LocalStates {
         timers: [...timers.keys()].map(timer),
         alarm: alarm === null ? 0 : timer(alarm),
         alarmMs: alarm === null ? 0 : (alarms.get(alarm) ?? 0),
+        stored: { placed: new Map(placed), committed: { length: committed.length } },
         pending: pending.length,
         origin,
       }) - 1;

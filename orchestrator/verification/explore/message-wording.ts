@@ -6,7 +6,7 @@ import { type Fields, fieldsOf } from '../../../node/kit/shape.ts';
 import { messageName, namingField } from '../../../node/message-name.ts';
 
 export function inWords(value: Json | undefined): string {
-  if (typeof value === 'string') return /^[0-9a-f]{64}$/.test(value) ? value.slice(0, 6) : value;
+  if (typeof value === 'string') return /^(?:[0-9a-f]{64}){1,2}$/.test(value) ? value.slice(0, 6) : value;
   if (Array.isArray(value)) return `[${(value as readonly Json[]).map(inWords).join(' ')}]`;
   if (typeof value !== 'object' || value === null) return String(value);
   const fields = value as { readonly [key: string]: Json | undefined };

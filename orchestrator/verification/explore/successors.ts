@@ -9,8 +9,9 @@
 
 import { assert } from '../../../node/assert.ts';
 import type { Json, NodeId } from '../../../node/contract.ts';
+import { survivesLostDisk } from '../../../node/options.ts';
 import { BUDGET, type Bounds, COMMAND, CRASH, MOST, SLOW, TIMER, WIPE } from './bounds.ts';
-import { EMPTY_DISK } from './life.ts';
+import { EMPTY_DISK, lackOfCopies } from './life.ts';
 import type { Crash, LocalStates, Outcome } from './local-states.ts';
 import { isNamed } from './message-wording.ts';
 import type { Violation } from './monitor.ts';
@@ -20,9 +21,16 @@ export function orderAtOnce(to: NodeId, from: NodeId, text: string): string {
   return `${to} ${from} ${text}`;
 }
 
+/** No message is taken off the way. */
+const NONE: readonly number[] = [];
+
 /** How a step was made. */
 export type How = { readonly how: 'normal' | 'slow' | 'wipe' } | { readonly how: 'crash'; readonly crash: Crash };
 export type Move = How & { readonly node: number; readonly input: number };
+
+function hasNoEffect(local: number, { to, sent, said, rejected, failed }: Outcome): boolean {
+  return to === local && sent.length === 0 && said === 0 && rejected.length === 0 && failed === null;
+}
 
 export class Successors {
   readonly locals: LocalStates;
@@ -41,6 +49,8 @@ export class Successors {
   readonly #observed = new Map<number, number>();
   readonly #atOnce = new Map<number, boolean>();
   #violations: Violation[] = [];
+  /** Whether the protocol survives that a minority of the nodes lose their disks, and none does here. */
+  readonly #survives: boolean;
 
   constructor(locals: LocalStates, bounds: Bounds, plain: boolean) {
     this.locals = locals;
@@ -48,6 +58,8 @@ export class Successors {
     this.#plain = plain;
     this.#nodes = locals.setting.nodes.length;
     this.#messages = this.#nodes + 2;
+    const { protocol, options } = locals.setting;
+    this.#survives = bounds.wipes === 0 && survivesLostDisk(protocol, options);
     this.#submits = locals.setting.commands.map((command) =>
       locals.inputNumber(`command ${command.id}`, { type: 'command', command }),
     );
@@ -87,50 +99,65 @@ export class Successors {
   each(words: Int32Array, length: number, visit: (move: Move, violation: Violation | null) => void): void {
     for (let place = this.#messages; place < length; place++) {
       const message = words[place] as number;
-      this.#inputs(words, length, this.locals.receivers[message] as number, message, place, visit);
+      this.#inputs(words, length, this.locals.receivers[message] as number, message, [place], visit);
+      if (this.bounds.together > 1) this.#together(words, length, message, [place], visit);
     }
     const budgets = words[this.#nodes + 1] as number;
     const submit = this.#submits.find((_, index) => (budgets & (COMMAND << index)) !== 0);
     for (let node = 0; node < this.#nodes; node++) {
       const { timers, alarm, alarmMs, pending } = this.locals.at(words[node] as number);
       if ((budgets & (BUDGET * TIMER)) > 0)
-        for (const timer of timers) this.#inputs(words, length, node, timer, -1, visit);
-      if (alarm > 0 && alarmMs < this.bounds.clockMs) this.#inputs(words, length, node, alarm, -1, visit);
-      if (submit !== undefined) this.#inputs(words, length, node, submit, -1, visit);
-      if (pending > 0) this.#inputs(words, length, node, 0, -1, visit);
+        for (const timer of timers) this.#inputs(words, length, node, timer, NONE, visit);
+      if (alarm > 0 && alarmMs < this.bounds.clockMs) this.#inputs(words, length, node, alarm, NONE, visit);
+      if (submit !== undefined) this.#inputs(words, length, node, submit, NONE, visit);
+      if (pending > 0) this.#inputs(words, length, node, 0, NONE, visit);
       if ((budgets & BUDGET) > 0) this.#crashes(words, length, node, visit);
       if ((budgets & (BUDGET * WIPE)) > 0) {
         const outcome = this.locals.wipeOf(words[node] as number);
-        this.#visit(words, length, -1, node, outcome, budgets - WIPE, { node, input: -1, how: 'wipe' }, visit);
+        this.#visit(words, length, NONE, node, outcome, budgets - WIPE, { node, input: -1, how: 'wipe' }, visit);
       }
     }
   }
 
+  /** Adds each other message to the same node to those of one turn. */
+  #together(
+    words: Int32Array,
+    length: number,
+    input: number,
+    places: readonly number[],
+    visit: (move: Move, violation: Violation | null) => void,
+  ): void {
+    const node = this.locals.receivers[input] as number;
+    const local = words[node] as number;
+    if (hasNoEffect(local, this.locals.step(local, input).normal)) return;
+    for (let place = this.#messages; place < length; place++) {
+      const message = words[place] as number;
+      if (this.locals.receivers[message] !== node || places.includes(place)) continue;
+      const joined = this.locals.together(input, message);
+      const taken = [...places, place];
+      this.#inputs(words, length, node, joined, taken, visit);
+      if (taken.length < this.bounds.together) this.#together(words, length, joined, taken, visit);
+    }
+  }
+
+  /** places: where the messages of this input are among the words. */
   #inputs(
     words: Int32Array,
     length: number,
     node: number,
     input: number,
-    place: number,
+    places: readonly number[],
     visit: (move: Move, violation: Violation | null) => void,
   ): void {
     const local = words[node] as number;
-    const { normal, slow, crashes } = this.locals.step(local, input);
+    const { normal, slow, crashes, likeSingle } = this.locals.step(local, input);
     // A message without any effect may stay on the way: whatever could follow from its loss also follows from its
     // delay.
-    if (
-      place >= 0 &&
-      normal.to === local &&
-      normal.sent.length === 0 &&
-      normal.said === 0 &&
-      normal.rejected.length === 0 &&
-      normal.failed === null
-    )
-      return;
+    if (places.length > 0 && hasNoEffect(local, normal)) return;
     const budgets = words[this.#nodes + 1] as number;
     const spent = budgets - this.#cost(local, input);
-    const taken = this.bounds.duplicates ? -1 : place;
-    this.#visit(words, length, taken, node, normal, spent, { node, input, how: 'normal' }, visit);
+    const taken = this.bounds.duplicates ? NONE : places;
+    if (!likeSingle) this.#visit(words, length, taken, node, normal, spent, { node, input, how: 'normal' }, visit);
     if (slow !== null && (budgets & (BUDGET * SLOW)) > 0)
       this.#visit(words, length, taken, node, slow, spent - SLOW, { node, input, how: 'slow' }, visit);
     if ((budgets & BUDGET) === 0) return;
@@ -155,7 +182,7 @@ export class Successors {
   ): void {
     const budgets = (words[this.#nodes + 1] as number) - CRASH;
     for (const crash of this.locals.crashesOf(words[node] as number))
-      this.#visit(words, length, -1, node, crash.outcome, budgets, { node, input: -1, how: 'crash', crash }, visit);
+      this.#visit(words, length, NONE, node, crash.outcome, budgets, { node, input: -1, how: 'crash', crash }, visit);
   }
 
   #cost(local: number, input: number): number {
@@ -167,7 +194,7 @@ export class Successors {
   #visit(
     words: Int32Array,
     length: number,
-    place: number,
+    places: readonly number[],
     node: number,
     outcome: Outcome,
     budgets: number,
@@ -177,10 +204,10 @@ export class Successors {
     const { next } = this;
     const messages = this.#messages;
     let violation: Violation | null = outcome.failed === null ? null : { claim: null, because: outcome.failed };
-    let known = this.#observe(words[this.#nodes] as number, node, outcome.said);
-    if (known < 0) violation ??= this.#violations[-known - 1] ?? null;
     for (let index = 0; index < messages; index++) next[index] = words[index] as number;
     next[node] = outcome.to;
+    let known = this.#judge(words[this.#nodes] as number, node, outcome.said);
+    if (known < 0) violation ??= this.#violations[-known - 1] ?? null;
     let { sent } = outcome;
     if (this.bounds.atOnce.length > 0 && violation === null) {
       const arrived = this.#arriveAtOnce(sent, known);
@@ -194,7 +221,7 @@ export class Successors {
     }
     next[this.#nodes + 1] = left;
     if (!this.#plain) this.forget(this.next);
-    this.length = this.#merge(words, length, place, sent);
+    this.length = this.#merge(words, length, places, sent);
     visit(move, violation);
   }
 
@@ -230,7 +257,7 @@ export class Successors {
       const { normal } = this.locals.step(this.next[receiver] as number, message);
       if (normal.failed !== null) return { known, rest: [], violation: { claim: null, because: normal.failed } };
       this.next[receiver] = normal.to;
-      known = this.#observe(known, receiver, normal.said);
+      known = this.#judge(known, receiver, normal.said);
       if (known < 0) return { known, rest: [], violation: this.#violations[-known - 1] ?? null };
       queue.push(...normal.sent);
     }
@@ -266,12 +293,13 @@ export class Successors {
   }
 
   /** Messages are a set: one that is already on the way is not added again. */
-  #merge(words: Int32Array, length: number, place: number, sent: readonly number[]): number {
+  #merge(words: Int32Array, length: number, places: readonly number[], sent: readonly number[]): number {
     const { next } = this;
+    const [place] = places;
     let end = this.#messages;
     let index = 0;
     for (let from = this.#messages; from < length; from++) {
-      if (from === place) continue;
+      if (from === place || (places.length > 1 && places.includes(from))) continue;
       const message = words[from] as number;
       while (index < sent.length && (sent[index] as number) < message) next[end++] = sent[index++] as number;
       if (index < sent.length && sent[index] === message) index++;
@@ -280,6 +308,18 @@ export class Successors {
     while (index < sent.length) next[end++] = sent[index++] as number;
     assert(end < next.length, 'more messages on the way than an exploration holds');
     return end;
+  }
+
+  /** Like #observe, and also finds commits of what too few nodes have stored. Their states are in `next`. */
+  #judge(known: number, node: number, said: number): number {
+    const after = this.#observe(known, node, said);
+    if (after < 0 || said === 0 || !this.#survives) return after;
+    const nodes = Array.from({ length: this.#nodes }, (_, index) => this.locals.at(this.next[index] as number).stored);
+    for (const event of this.locals.sayings[said] ?? []) {
+      const because = lackOfCopies(this.locals.setting.nodes[node] ?? '', event, nodes);
+      if (because !== null) return -this.#violations.push({ claim: 'durability', because });
+    }
+    return after;
   }
 
   /** Number of what is known after these events. A negative number stands for a violation, as its index plus 1. */

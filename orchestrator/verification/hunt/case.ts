@@ -83,6 +83,9 @@ const caseShape = z.strictObject({
     }),
   ),
   fsyncMs: ms,
+  compactAfterBytes: z.int().min(1).optional(),
+  /** The most time that a node needs for a turn. Whatever arrives meanwhile is handled together. */
+  turnMs: ms.default(0),
   maxMessageBytes: z.int().min(1_024).max(1_000_000),
   frameBytes: z.int().min(200).max(65_000),
   load: z.strictObject({
@@ -94,6 +97,8 @@ const caseShape = z.strictObject({
     retryMs: ms,
     timeoutMs: ms,
   }),
+  /** Whether clients ask for each command until it is answered, and not only for `timeoutMs`. */
+  patient: z.boolean().default(false),
   healMs: ms,
   powerMs: ms,
   endMs: ms,
@@ -267,6 +272,7 @@ export function prepare(protocol: AnyProtocol, hunted: HuntCase, faults: readonl
     links,
     options: hunted.options,
     fsyncMs: hunted.fsyncMs,
+    compactAfterBytes: hunted.compactAfterBytes,
     ratePerSecond: hunted.load.ratePerSecond,
     target: hunted.load.target,
     retryMs: hunted.load.retryMs,
@@ -282,8 +288,9 @@ export function prepare(protocol: AnyProtocol, hunted: HuntCase, faults: readonl
     experiment: 'hunt',
     warmupMs: WARMUP_MS,
     frameBytes: hunted.frameBytes,
+    turnMs: hunted.turnMs,
     nodes: scene.nodes.map((node, index) => ({ ...node, clock: hunted.clocks[index] as ClockSpec })),
-    load: { ...scene.load, ...load },
+    load: { ...scene.load, ...load, ...(hunted.patient ? { timeoutMs: hunted.endMs } : {}) },
   };
   const merged = mergeOptions(protocol.defaults, hunted.options);
   const resolved = protocol.resolve?.(merged.options, factsOf(plan, 0));

@@ -55,7 +55,7 @@ test('each kind of fault, every disk, every way of being bound and several sizes
   expect([...new Set(drawn.map(({ nodes }) => nodes))].sort((a, b) => a - b)).toEqual([3, 5, 7]);
   const left = faults.map(({ name }) => name).filter((name) => !all.some((fault) => fault.name === name));
   // Faults that need a container, that a crash includes, or that no protocol can bear.
-  expect(left).toEqual(['stop', 'start', 'restart', 'wipe', 'throttle', 'memory', 'detach']);
+  expect(left.join(' ')).toBe('stop start restart wipe throttle memory detach');
   expect(
     [...new Set(all.flatMap(({ params }) => (typeof params['disk'] === 'string' ? params['disk'] : [])))].sort(),
   ).toEqual(['flip-bit', 'keep', 'lose-unsynced', 'torn-tail', 'wipe']);

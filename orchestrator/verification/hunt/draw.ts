@@ -2,7 +2,7 @@
 
 import type { AnyProtocol, Json } from '../../../node/contract.ts';
 import { randomStream } from '../../../node/kit/random.ts';
-import { changesMembers, mergeOptions, survivesLostDisk } from '../../../node/options.ts';
+import { changesMembers, mergeOptions, survivesLostDisk, transfersLeadership } from '../../../node/options.ts';
 import type { Fault, Plan } from '../../kinds.ts';
 import { CASE_VERSION, prepare } from './case.ts';
 import type { HuntCase, HuntFault } from './case.ts';
@@ -20,6 +20,9 @@ const VARIED_SHARE = 0.25;
  * ask again.
  */
 export const PERIODS_TO_RECOVER = 10;
+/** An option with this value trusts the clocks to be as exact as the plan has them, so no fault changes them. */
+const LEASE = 'lease';
+const CLOCK_FAULT = /^(clock|ntp)-/;
 /** Size of a command in a message, including what protocols add to it. */
 const COMMAND_BYTES = 160;
 const NTP = { pollMs: 4_000, errorMs: 1, slewPpm: 500, stepMs: 128 };
@@ -45,6 +48,7 @@ function drawCluster(
   const nearer = dice.scaled(1.2, 40);
   const everybody = Array.from({ length: nodes + spares });
   const trueClocks = dice.chance(0.4);
+  const logs = new Dice(randomStream(seed, 'hunt', 'logs'));
   const workload = dice.pick(['register', 'register', 'hot-key', 'counter', 'read-increment'] as const);
   const keys = dice.whole(1, 6);
   const params = {
@@ -74,6 +78,8 @@ function drawCluster(
           },
     ),
     fsyncMs: dice.chance(0.2) ? 0 : Math.round(dice.scaled(0.2, 20) * 10) / 10,
+    ...(logs.chance(0.5) ? { compactAfterBytes: Math.round(logs.scaled(200, 20_000)) } : {}),
+    turnMs: 0,
     maxMessageBytes: dice.chance(0.2) ? 2_048 : 60_000,
     frameBytes: dice.chance(0.2) ? 400 : 1_400,
     load: {
@@ -86,13 +92,18 @@ function drawCluster(
       timeoutMs: 3_000,
     },
     writesAfterPower: dice.chance(0.5),
+    patient: false,
   };
 }
+
+/** What some options may say besides their default. A protocol refuses the words that it does not know. */
+const WORDS = ['index', 'single', LEASE] as const;
 
 /** Another possible value for an option with this default. */
 function otherValues(value: Json, nodes: number, dice: Dice): Json | undefined {
   if (typeof value === 'boolean') return !value;
   if (typeof value === 'number') return dice.pick([1, 2, Math.round(value / 2), value * 2]);
+  if (typeof value === 'string' && value !== 'auto') return dice.pick(WORDS);
   if (value !== 'auto' && !Array.isArray(value)) return undefined;
   const least = Math.round(dice.scaled(60, 600));
   return dice.pick<Json>([
@@ -160,7 +171,14 @@ export function drawCase(
   const varied = drawOptions(protocol, drawn, dice, drilled);
   const asked = { ...drawn, options: varied };
   const { periodMs, plan } = prepare(protocol, { ...asked, ...NO_FAULTS }, []);
-  const cluster = { ...asked, everyCommand: varied === options && keepsUp(protocol, plan, asked) };
+  const turns = new Dice(randomStream(seed, 'hunt', 'turns'));
+  const cluster = {
+    ...asked,
+    everyCommand: varied === options && keepsUp(protocol, plan, asked),
+    patient: turns.chance(0.7),
+    // Much less than an election timeout, or leaders could not be heard in time.
+    turnMs: turns.chance(0.4) ? 0 : Math.round(turns.scaled(0.5, Math.min(60, periodMs / 6)) * 10) / 10,
+  };
   const fromMs = dice.chance(0.3) ? 10 : 1_000;
   const healMs = Math.round(fromMs + dice.between(0.5, 1.5) * Math.min(20_000, Math.max(6_000, 30 * periodMs)));
   const recoveryMs = PERIODS_TO_RECOVER * periodMs + 2 * cluster.load.retryMs;
@@ -179,17 +197,20 @@ export function drawCase(
     hasLeader: protocol.leadership?.(plan.options) !== 'none',
     restartable: protocol.restartable !== false,
     reconfigurable: cluster.spares > 0,
+    learners: cluster.spares > 0 && protocol.learners === true,
+    transfersLeadership: transfersLeadership(protocol, plan.options),
     // With other members, the nodes that may lose their disks could become a majority.
     losesDisks: cluster.spares === 0 && survivesLostDisk(protocol, plan.options),
     habits: drawHabits(dice, nodes, periodMs),
   };
+  const trustsClocks = Object.values(varied).includes(LEASE);
   const hunted = {
     ...cluster,
     healMs,
     powerMs,
     endMs,
-    faults: drawFaults(context, drilled, fromMs, healMs).filter(({ name }) =>
-      faults.some((fault) => fault.name === name),
+    faults: drawFaults(context, drilled, fromMs, healMs).filter(
+      ({ name }) => faults.some((fault) => fault.name === name) && !(trustsClocks && CLOCK_FAULT.test(name)),
     ),
   };
   // Equal to what its file will contain, as JSON has no −0.

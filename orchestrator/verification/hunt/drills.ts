@@ -2,7 +2,17 @@
 // tries.
 
 import { brief, ENTRY, type FaultContext, type FaultKind } from './fault-draws.ts';
-import { askedTwice, brokenElection, forgotten, leftBehind, shuffle } from './fault-patterns.ts';
+import {
+  askedTwice,
+  brokenElection,
+  forgotten,
+  handOver,
+  lateEntries,
+  ledBefore,
+  leftBehind,
+  shuffle,
+  twoLeaders,
+} from './fault-patterns.ts';
 
 const DRILLS: readonly FaultKind[] = [
   { name: 'voters are asked twice', fits: ({ restartable }) => restartable, draw: askedTwice },
@@ -30,6 +40,10 @@ const DRILLS: readonly FaultKind[] = [
   },
   { name: 'nodes are left behind', draw: leftBehind },
   { name: 'splits follow each other', draw: shuffle },
+  { name: 'leaders return', fits: ({ hasLeader }) => hasLeader, draw: ledBefore },
+  { name: 'two leaders are heard', draw: twoLeaders },
+  { name: 'leaders hand over', fits: ({ transfersLeadership }) => transfersLeadership, draw: handOver },
+  { name: 'entries of dead leaders come late', fits: ({ restartable }) => restartable, draw: lateEntries },
   { name: 'disks are wiped', fits: ({ losesDisks }) => losesDisks, draw: forgotten },
 ];
 

@@ -13,6 +13,8 @@ export type FaultContext = {
   readonly hasLeader: boolean;
   readonly restartable: boolean;
   readonly reconfigurable: boolean;
+  readonly learners: boolean;
+  readonly transfersLeadership: boolean;
   readonly losesDisks: boolean;
   readonly habits: Habits;
 };

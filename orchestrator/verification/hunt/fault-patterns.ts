@@ -97,6 +97,70 @@ export function shuffle(context: FaultContext): readonly Drawn[] {
   });
 }
 
+/**
+ * The leader is cut off for about as long as the others need to elect another one, and clients go on asking it. So it
+ * returns with entries that nobody else has, and when that happens again and again, nodes lead several times.
+ */
+export function ledBefore(context: FaultContext): readonly Drawn[] {
+  const { dice, periodMs } = context;
+  const forMs = dice.between(0.6, 2.2) * periodMs;
+  return [
+    { name: 'isolate-leader', params: { value: true, direction: 'both', for: duration(forMs) } },
+    // The others wait for each other, so that the node that led before has a chance.
+    ...(dice.chance(0.5) ? [] : [{ ...headless(context), afterMs: forMs + dice.scaled(1, periodMs) }]),
+  ];
+}
+
+/**
+ * A few nodes still hear the old leader while the others elect a new one, and then hear both at once: what the old one
+ * has sent is late.
+ */
+export function twoLeaders(context: FaultContext): readonly Drawn[] {
+  const { dice, periodMs, nodes } = context;
+  const forMs = dice.between(0.7, 1.6) * periodMs;
+  const few = nodes.length < 4 ? nodes.slice(0, 1) : dice.some(nodes).slice(0, Math.floor((nodes.length - 1) / 2));
+  const rest = nodes.filter((node) => !few.includes(node));
+  const late = { delay: duration(dice.scaled(5, periodMs / 2)), jitter: duration(dice.scaled(1, periodMs / 4)) };
+  return [
+    { name: 'partition', params: { value: `${few.join(' ')} | ${rest.join(' ')}`, for: duration(forMs) } },
+    {
+      name: 'flaky-link',
+      params: { value: `${few.join(' ')} -> *`, loss: '0%', ...late, for: duration(forMs + periodMs / 2) },
+    },
+  ];
+}
+
+/**
+ * The leader dies before its latest entries are durable, and they reach one node only when there is another leader. A
+ * node that is busy then may handle both in one turn.
+ */
+export function lateEntries(context: FaultContext): readonly Drawn[] {
+  const { dice, periodMs, nodes } = context;
+  const one = dice.pick(nodes) ?? 'n1';
+  const others = nodes.filter((node) => node !== one);
+  const delay = duration(dice.between(0.5, 1.6) * periodMs);
+  const value = `${others.join(' ')} -> ${one}`;
+  return [
+    ...(others.length === 0
+      ? []
+      : [{ name: 'flaky-link', params: { value, loss: '0%', delay, for: duration(dice.scaled(10, periodMs / 2)) } }]),
+    {
+      name: 'crash',
+      params: { value: 'any', disk: 'lose-unsynced', for: duration(dice.scaled(1, periodMs / 2)) },
+      aim: { moments: dice.chance(0.5) ? ['placed', 'sent'] : ['leads', 'sent'], passes: 0, afterMs: 0 },
+      afterMs: dice.scaled(1, periodMs / 4),
+    },
+  ];
+}
+
+/** The leader hands over, to a node or to whoever is ready, and in some cases one of the two is lost meanwhile. */
+export function handOver(context: FaultContext): readonly Drawn[] {
+  const { dice, nodes } = context;
+  const value = dice.chance(0.4) ? true : (dice.pick(nodes) ?? true);
+  const lost = { ...headless(context), afterMs: dice.scaled(0.5, 100) };
+  return [{ name: 'transfer-leader', params: { value } }, ...(dice.chance(0.5) ? [] : [lost])];
+}
+
 /** Crashes all nodes one after another. */
 export function rolling(context: FaultContext): readonly Drawn[] {
   const stepMs = context.dice.scaled(1, context.periodMs * 2);

@@ -12,6 +12,7 @@ const PHASES: Phases = {
   writesAfterPower: true,
   boundMs: 3_000,
   timeoutMs: 1_000,
+  patient: false,
   restartable: true,
   blocking: false,
   everyCommand: true,
@@ -127,4 +128,16 @@ test('is not judged where a change of members has left no majority whose clocks 
         .change({ type: 'submitted', command: { id: 'lab1:1', op } }),
     ),
   ).toMatchObject({ valid: false });
+});
+
+test('a patient client that is passed over is noticed, unless the cluster answers nobody or has refused', () => {
+  const because = /^a command is never answered, though .* all 1 that were asked for later than .*: c1:1 of 2000 ms/;
+  const found = verdict(run(), { patient: true });
+  expect(found).toMatchObject({ valid: false });
+  expect(found.because).toMatch(because);
+  expect(verdict(run().reply('c1:1', { outcome: 'fail', reason: 'busy' }), { patient: true })).toMatchObject({
+    valid: true,
+  });
+  expect(verdict(run().at(6_000).ok('c1:1', 7), { patient: true })).toMatchObject({ valid: true });
+  expect(verdict(run({ first: false }), { patient: true, everyCommand: false }).because).not.toMatch(/never answered/);
 });

@@ -14,7 +14,10 @@ export type Phases = {
   readonly writesAfterPower: boolean;
   /** Time from healing, or from the loss of power, until clients have to be answered. */
   readonly boundMs: number;
+  /** Time in which a healthy cluster answers. */
   readonly timeoutMs: number;
+  /** Whether clients ask until they are answered, also for what they asked for during the faults. */
+  readonly patient: boolean;
   readonly restartable: boolean;
   /** Whether the protocol may stand still while a node is missing. That is then a finding, and no violation. */
   readonly blocking: boolean;
@@ -26,7 +29,8 @@ export type Phases = {
 };
 
 const NAME = { check: 'liveness', claim: null } as const;
-type Call = { readonly atMs: number; ok: boolean };
+/** okMs: when it was answered with ok; Infinity: never. refused: the client was told that it will never happen. */
+type Call = { readonly atMs: number; okMs: number; refused: boolean };
 type Window = { readonly name: string; readonly fromMs: number; readonly toMs: number };
 
 export class Liveness {
@@ -56,12 +60,14 @@ export class Liveness {
   observe(event: LabEvent): void {
     switch (event.type) {
       case 'invoke':
-        this.#calls.set(event.command.id, { atMs: event.atMs, ok: false });
+        this.#calls.set(event.command.id, { atMs: event.atMs, okMs: Infinity, refused: false });
         return;
       case 'reply': {
         const call = this.#calls.get(event.id);
-        if (event.reply.outcome !== 'ok' || call === undefined) return;
-        call.ok = true;
+        if (call === undefined) return;
+        call.refused = event.reply.outcome === 'fail';
+        if (event.reply.outcome !== 'ok') return;
+        call.okMs = event.atMs;
         if (event.atMs < this.#phases.powerMs) this.#acknowledged = Math.max(this.#acknowledged, event.reply.at.slot);
         return;
       }
@@ -106,7 +112,7 @@ export class Liveness {
         : []),
     ];
     for (const window of windows) {
-      const problem = this.#unanswered(window);
+      const problem = this.#unanswered(window) ?? this.#passedOver(window);
       if (problem !== null) return this.#violated(problem);
     }
     const behind = restartable
@@ -176,7 +182,7 @@ export class Liveness {
 
   #unanswered({ name, fromMs, toMs }: Window): string | null {
     const asked = [...this.#calls].filter(([, { atMs }]) => atMs >= fromMs && atMs <= toMs);
-    const open = asked.filter(([, { ok }]) => !ok);
+    const open = asked.filter(([, { atMs, okMs }]) => okMs > atMs + this.#phases.timeoutMs);
     const [first] = open;
     const hasCapacity = this.#phases.everyCommand && this.#lost.size === 0;
     if (first === undefined || (!hasCapacity && this.#firstCommits.some((atMs) => atMs >= fromMs && atMs <= toMs)))
@@ -185,6 +191,22 @@ export class Liveness {
       `${open.length} of ${counted(asked.length, 'command')} asked for later than ` +
       `${Math.round(this.#phases.boundMs)} ms after ${name} were not answered with ok: ${first[0]} at ` +
       `${Math.round(first[1].atMs)} ms is the first`
+    );
+  }
+
+  /** Earlier commands whose clients still ask, while everything that was asked for later has been answered. */
+  #passedOver({ name, fromMs, toMs }: Window): string | null {
+    const { patient, timeoutMs } = this.#phases;
+    const isOpen = ({ okMs, refused }: Call) => okMs > toMs + timeoutMs && !refused;
+    const later = [...this.#calls.values()].filter(({ atMs }) => atMs >= fromMs && atMs <= toMs);
+    if (!patient || later.length === 0 || later.some(isOpen)) return null;
+    const open = [...this.#calls].filter(([, call]) => call.atMs < fromMs && isOpen(call));
+    const [first] = open;
+    if (first === undefined) return null;
+    return (
+      `${open.length === 1 ? 'a command is' : `${open.length} commands are`} never answered, though clients go on ` +
+      `asking and all ${later.length} that were asked for later than ${Math.round(this.#phases.boundMs)} ms after ` +
+      `${name} are answered: ${first[0]} of ${Math.round(first[1].atMs)} ms is the first`
     );
   }
 }

@@ -83,6 +83,19 @@ test('one that forgets is found, and what is left of its case is small and still
   ).toEqual(small.hunted.violations);
 });
 
+test('a node that loses its disk stays a minority while its case is made smaller', async () => {
+  const failed = await huntCase(NODE_BYTES, forgetful, {}, '2');
+  const nodesLeft = async (disk: string) => {
+    const faults = [{ atMs: 1, name: 'crash', params: { value: 'n1', disk } }];
+    const large = { ...failed.hunted, nodes: 5, spares: 0, faults };
+    const small = await shrink(large, 'prefix-agreement', 40, (hunted) =>
+      Promise.resolve({ ...failed, hunted, violations: hunted.faults.length > 0 ? failed.violations : [] }),
+    );
+    return small.hunted.hunted.nodes;
+  };
+  expect([await nodesLeft('keep'), await nodesLeft('wipe')]).toEqual([1, 3]);
+});
+
 test('one that does not go on is found', async () => {
   const seen = await Promise.all(['1', '2'].map((seed) => huntCase(NODE_BYTES, deaf, {}, seed)));
   expect(seen.flatMap(({ violations }) => violations.map(({ check }) => check))).toContain('liveness');

@@ -1,9 +1,11 @@
 // Runs a case in the simulator with all checks, and reports what was violated.
 
 import type { AnyProtocol, Claim, Json } from '../../../node/contract.ts';
+import { survivesLostDisk } from '../../../node/options.ts';
 import type { Bytes } from '../../../node/wire.ts';
 import { BUILTINS, named } from '../../builtins.ts';
 import { HUNT_CHECKS } from '../../checks/all.ts';
+import { redundancy } from '../../checks/redundancy.ts';
 import type { Check, Fault, LabEvent, Plan, Verdict, Workload } from '../../kinds.ts';
 import { membersOf } from '../../members.ts';
 import { createSimulator } from '../../simulate.ts';
@@ -78,11 +80,16 @@ export async function runCase(
   refuseProblems(prepared.problems, protocol.name);
   const plan: Plan = { ...prepared.plan, detail };
   const workload = named(nouns.workloads, plan.load.workload, 'workload');
-  const checks = HUNT_CHECKS.map((check) => check.begin(plan, workload.model));
+  const survives = survivesLostDisk(protocol, plan.options);
+  const checks = HUNT_CHECKS.filter((check) => check !== redundancy || survives).map((check) =>
+    check.begin(plan, workload.model),
+  );
   const liveness = new Liveness(
     {
       ...hunted,
       timeoutMs: hunted.load.timeoutMs,
+      // Clients that have to find the leader themselves may miss it for long.
+      patient: hunted.patient && hunted.load.atFollower === 'forward',
       restartable: protocol.restartable !== false,
       blocking: protocol.blocking === true,
       boundMs: PERIODS_TO_RECOVER * prepared.periodMs + 2 * hunted.load.retryMs,

@@ -59,6 +59,8 @@ class Shrinker {
   }
 }
 
+const losesDisk = ({ params }: HuntFault) => params.disk === 'wipe' || params.disk === 'flip-bit';
+
 /** The case without its last node, and without whatever names that node. */
 function withoutLastNode(hunted: HuntCase): HuntCase | null {
   const { nodes, spares, placesMs, clocks, faults } = hunted;
@@ -73,6 +75,9 @@ function withoutLastNode(hunted: HuntCase): HuntCase | null {
       clocks: clocks.slice(0, -1),
       faults: faults.filter((fault) => !names(fault, `n${nodes + spares}`)),
     };
+  // In a smaller cluster those that lose their disks may be no minority, and then every protocol fails.
+  const wiped = new Set(faults.filter(losesDisk).map(({ params }) => params.value));
+  if (wiped.size * 2 >= nodes - 1) return null;
   return {
     ...hunted,
     nodes: nodes - 1,
@@ -127,6 +132,9 @@ const PLAINER: readonly ((hunted: HuntCase) => HuntCase)[] = [
     load: { ...hunted.load, ratePerSecond: Math.max(1, Math.round(hunted.load.ratePerSecond / 2)) },
   }),
   (hunted) => ({ ...hunted, fsyncMs: 5 }),
+  (hunted) => ({ ...hunted, compactAfterBytes: undefined }),
+  (hunted) => ({ ...hunted, turnMs: 0 }),
+  (hunted) => ({ ...hunted, patient: false }),
   (hunted) => ({ ...hunted, writesAfterPower: false }),
 ];
 

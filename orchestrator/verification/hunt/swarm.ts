@@ -17,7 +17,18 @@ import {
   signedMs,
   victim,
 } from './fault-draws.ts';
-import { brokenElection, forgotten, headless, leftBehind, lostDisk, rolling, shuffle } from './fault-patterns.ts';
+import {
+  brokenElection,
+  forgotten,
+  handOver,
+  headless,
+  ledBefore,
+  leftBehind,
+  lostDisk,
+  rolling,
+  shuffle,
+  twoLeaders,
+} from './fault-patterns.ts';
 
 /** Crashed nodes restart, so these faults hardly ever leave no node running. */
 function crashes(name: string, disk: string): FaultKind {
@@ -284,10 +295,15 @@ const KINDS: readonly FaultKind[] = [
   },
   { name: 'left behind', draw: leftBehind },
   { name: 'shuffle', draw: shuffle },
+  { name: 'led before', fits: ({ hasLeader }) => hasLeader, draw: ledBefore },
+  { name: 'two leaders', draw: twoLeaders },
+  { name: 'hand over', fits: ({ transfersLeadership }) => transfersLeadership, draw: handOver },
   { name: 'rolling restart', fits: ({ restartable }) => restartable, draw: rolling },
   { name: 'broken election', fits: ({ restartable }) => restartable, draw: (context) => brokenElection(context) },
   { name: 'headless', draw: (context) => [headless(context)], fits: ({ hasLeader }) => hasLeader },
   member('add-node', () => ({ value: true })),
+  { ...member('add-node', () => ({ value: true, learner: true })), fits: ({ learners }) => learners },
+  { ...member('promote', () => ({ value: true })), fits: ({ learners }) => learners },
   member('remove-node', (context) => ({ value: victim(context), 'keep-running': context.dice.chance(0.7) })),
   member('replace-node', (context) => ({
     value: victim(context),

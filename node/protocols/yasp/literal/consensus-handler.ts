@@ -3,7 +3,7 @@
 // node, and the log line has the original's number.
 
 import type { Command, Env, Json } from '../../../contract.ts';
-import { utf8Bytes } from '../../../wire.ts';
+import { jsonBytes } from '../../../json-bytes.ts';
 import { traceInstance } from '../data.ts';
 import type { Options } from '../options.ts';
 import type { Instance } from './messages.ts';
@@ -51,7 +51,7 @@ export class ConsensusHandler {
     const parts: Instance[][] = [[]];
     let room = this.env.maxMessageBytes - ENVELOPE_BYTES;
     for (const instance of history) {
-      const bytes = utf8Bytes(JSON.stringify(instance)) + 1;
+      const bytes = jsonBytes(instance) + 1;
       if (bytes > room && parts.at(-1)?.length !== 0) {
         parts.push([]);
         room = this.env.maxMessageBytes - ENVELOPE_BYTES;

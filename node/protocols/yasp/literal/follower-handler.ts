@@ -4,8 +4,7 @@
 
 import type { Env, Json } from '../../../contract.ts';
 import type { Options } from '../options.ts';
-import { Channel } from './channel.ts';
-import type { Envelope } from './channel.ts';
+import { Channel, type Envelope } from './channel.ts';
 import type { ConsensusHandler } from './consensus-handler.ts';
 import type { History, Read } from './messages.ts';
 

@@ -4,10 +4,8 @@
 
 import type { Command, Env, Json, NodeId } from '../../../contract.ts';
 import { madeCommand } from '../data.ts';
-import { quorumBelow, quorumOf } from '../options.ts';
-import type { Options } from '../options.ts';
-import { Channel } from './channel.ts';
-import type { Envelope } from './channel.ts';
+import { type Options, quorumBelow, quorumOf } from '../options.ts';
+import { Channel, type Envelope } from './channel.ts';
 import type { ConsensusHandler } from './consensus-handler.ts';
 import type { Ack, History, Instance } from './messages.ts';
 

@@ -10,8 +10,7 @@
 // There is no nack: the original has one but never sends it, because its message handler stays in round 0.
 
 import type { Command, Env, Json, Machine, Status } from '../../../contract.ts';
-import { timeoutOf } from '../options.ts';
-import type { Options } from '../options.ts';
+import { type Options, timeoutOf } from '../options.ts';
 import { ConsensusHandler } from './consensus-handler.ts';
 import { FollowerHandler } from './follower-handler.ts';
 import { LeaderHandler } from './leader-handler.ts';

@@ -3,8 +3,8 @@
 // in parts. Each part is requested or acknowledged on its own, and only the last one counts.
 
 import type { Command, Json, NodeId } from '../../../contract.ts';
+import { form, isCommand, list, readerByType } from '../../../kit/forms.ts';
 import { commandOf, fieldsOf, isNatural } from '../../../kit/shape.ts';
-import type { Fields } from '../../../kit/shape.ts';
 
 export type Instance = { readonly slot: number; readonly command: Command };
 
@@ -25,7 +25,7 @@ export type Message = Read | History | Ack | Propose | Commit;
 const MAX_ROUND = 2 ** 30;
 const MAX_LIST = 65_536;
 
-function isInstance(value: Json): boolean {
+function isInstance(value: Json | undefined): boolean {
   const fields = fieldsOf(value);
   return (
     fields !== null &&
@@ -35,38 +35,23 @@ function isInstance(value: Json): boolean {
   );
 }
 
-function hasShape(message: Fields): boolean {
-  const { part, parts, history, command } = message;
-  switch (message['type']) {
-    case 'read':
-    case 'ack':
-      return isNatural(part);
-    case 'gather':
-    case 'impose':
-      return (
-        isNatural(part) &&
-        isNatural(parts) &&
-        part < parts &&
-        Array.isArray(history) &&
-        history.length <= MAX_LIST &&
-        history.every(isInstance)
-      );
-    case 'propose':
-      return command !== undefined && commandOf(command) !== null;
-    case 'decide':
-    case 'commit':
-      return true;
-    default:
-      return false;
-  }
-}
+const isPart = form(
+  { part: isNatural, parts: isNatural, history: list(isInstance, MAX_LIST) },
+  ({ part, parts }) => Number(part) < Number(parts),
+);
+const hasHeader = form({ round: (round) => isNatural(round) && round < MAX_ROUND, seq: isNatural });
+
+const read = readerByType<Message>({
+  read: form({ part: isNatural }),
+  ack: form({ part: isNatural }),
+  gather: isPart,
+  impose: isPart,
+  propose: form({ command: isCommand }),
+  decide: form({}),
+  commit: form({}),
+});
 
 /** Returns null if this is no message of YASP. Like the original, it does not check who may send what. */
 export function messageFrom(from: NodeId, json: Json, members: readonly NodeId[]): Message | null {
-  const fields = fieldsOf(json);
-  if (fields === null || !members.includes(from)) return null;
-  const { round, seq } = fields;
-  return isNatural(round) && round < MAX_ROUND && isNatural(seq) && hasShape(fields)
-    ? (json as unknown as Message)
-    : null;
+  return members.includes(from) && hasHeader(json) ? read(json) : null;
 }

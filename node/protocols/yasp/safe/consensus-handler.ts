@@ -5,10 +5,11 @@
 
 import type { Command, CommandId, Env } from '../../../contract.ts';
 import { CommandIndex } from '../../../kit/command-index.ts';
+import { pageOf, pagesOf } from '../../../kit/pages.ts';
 import { traceInstance } from '../data.ts';
 import type { Options } from '../options.ts';
-import { pageOf, pagesOf, valueOf } from './messages.ts';
-import type { Accepted, Entry, Fetched, Gather, Message, Value } from './messages.ts';
+import { valueOf } from './messages.ts';
+import type { Accepted, Entry, Fetched, Gather, Installed, Message, Value } from './messages.ts';
 
 /**
  * Proposals this far beyond the last known slot are dropped, because the node must catch up first. Bounds all loops.
@@ -34,7 +35,10 @@ export class ConsensusHandler {
   recovery: number | null = null;
   /** The slots in which this node has seen a value that was proposed for a node without its disk. */
   returns = new Set<number>();
-  /** The latest acceptance in each slot, or the value of a committed slot. Durable. */
+  /** The slot of the last checkpoint, and the one up to which values are forgotten. */
+  checkpointAt = 0;
+  forgottenTo = 0;
+  /** The latest acceptance in each later slot, or the value of a committed one. Durable. */
   accepted = new Map<number, Accepted>();
   lastSlot = 0;
   committed = 0;
@@ -54,6 +58,10 @@ export class ConsensusHandler {
 
   restore(entries: readonly Entry[]): void {
     for (const entry of entries) {
+      if (entry.type === 'state') {
+        this.install(entry);
+        continue;
+      }
       if (entry.type === 'recovery') {
         this.recovery = entry.recovery;
         continue;
@@ -158,6 +166,58 @@ export class ConsensusHandler {
     if (command !== null) this.pending.delete(command.id);
     this.env.commit(command, { epoch, slot });
     if (this.env.options.dataSize !== null) traceInstance(this.env, 'commit', command, slot);
+  }
+
+  installed(): Installed {
+    const { state, at } = this.env.snapshot();
+    return { at, state, round: this.round, returns: [...this.returns] };
+  }
+
+  /** Installs a state from another node or from disk. */
+  install({ at, state, round, returns }: Installed): void {
+    // What still waits comes again with the next commands.
+    this.pending.clear();
+    this.env.restore(state, at);
+    this.heard = Math.max(this.heard, round);
+    for (const slot of returns) this.returns.add(slot);
+    this.committed = at.slot;
+    this.lastSlot = Math.max(this.lastSlot, at.slot);
+    this.checkpointAt = at.slot;
+    this.forget(at.slot);
+  }
+
+  /** Replaces the log by a state. Values are forgotten one checkpoint later, and not from `kept` on. */
+  shorten(kept: number): void {
+    const installed = this.installed();
+    if (installed.at.slot > this.checkpointAt) this.forget(Math.min(this.checkpointAt, kept));
+    this.checkpointAt = installed.at.slot;
+    this.env.compact?.(this.shortLog(installed));
+  }
+
+  /** The state, the promise, and what is accepted after the state. */
+  shortLog(installed: Installed): readonly Entry[] {
+    const rounds = new Map<number, Value[]>();
+    for (const value of this.accepted.values()) {
+      if (value.slot <= installed.at.slot) continue;
+      const values = rounds.get(value.round) ?? [];
+      values.push(valueOf(value));
+      rounds.set(value.round, values);
+    }
+    return [
+      { type: 'state', ...installed },
+      ...(this.recovery === null ? [] : [{ type: 'recovery', recovery: this.recovery } as const]),
+      { type: 'promise', round: this.promised },
+      ...[...rounds].map(([round, values]) => ({ type: 'accept', round, committed: 0, values }) as const),
+    ];
+  }
+
+  forget(upTo: number): void {
+    for (const [slot, { command }] of this.accepted) {
+      if (slot > upTo) continue;
+      this.index.remove(command, slot);
+      this.accepted.delete(slot);
+    }
+    this.forgottenTo = Math.max(this.forgottenTo, upTo);
   }
 
   /** One page of the values accepted above the commit index. */

@@ -3,10 +3,22 @@
 
 import type { Env, NodeId } from '../../../contract.ts';
 import { CatchingUp } from '../../../kit/catching-up.ts';
+import { pagesOf } from '../../../kit/pages.ts';
+import { type Offer, type StatePart, StateTransfer } from '../../../kit/state-transfer.ts';
 import type { Options } from '../options.ts';
 import type { ConsensusHandler } from './consensus-handler.ts';
-import { pagesOf } from './messages.ts';
-import type { Commit, Entry, Fetch, Fetched, Message, Propose, Read } from './messages.ts';
+import type {
+  Commit,
+  Entry,
+  Fetch,
+  Fetched,
+  FetchState,
+  Installed,
+  Message,
+  Propose,
+  Read,
+  StateMessage,
+} from './messages.ts';
 
 /** The most values in one fetch. */
 const MAX_FETCH = 8_192;
@@ -25,10 +37,12 @@ export class FollowerHandler {
   /** The first slot of the last fetch. */
   asked = 0;
   pace = new CatchingUp(MAX_FETCH, MAX_PATIENCE);
+  readonly transfer: StateTransfer;
 
   constructor(env: Env<Message, Entry, Options>, consensus: ConsensusHandler) {
     this.env = env;
     this.consensus = consensus;
+    this.transfer = new StateTransfer(env);
   }
 
   onRead(leader: NodeId, { round, from }: Read): void {
@@ -78,7 +92,11 @@ export class FollowerHandler {
   }
 
   onFetch(from: NodeId, { from: first, most }: Fetch): void {
-    const { committed, round } = this.consensus;
+    const { committed, round, forgottenTo } = this.consensus;
+    if (first <= forgottenTo) {
+      this.sendParts(from, [this.transfer.offer(first, () => this.present())]);
+      return;
+    }
     const pages = this.consensus.history(first, Math.min(most, MAX_FETCH));
     const upTo = pages.at(-1)?.at(-1)?.slot ?? 0;
     for (const values of pages) this.env.send(from, { type: 'fetched', round, committed, upTo, values });
@@ -99,8 +117,43 @@ export class FollowerHandler {
       this.ask(this.ahead.from);
   }
 
+  present(): Offer {
+    const installed = this.consensus.installed();
+    return { slot: installed.at.slot, state: installed };
+  }
+
+  sendParts(to: NodeId, parts: readonly StatePart[]): void {
+    const { committed, round } = this.consensus;
+    for (const part of parts) this.env.send(to, { type: 'state', round, committed, ...part });
+  }
+
+  onFetchState(from: NodeId, fetch: FetchState): void {
+    this.sendParts(
+      from,
+      this.transfer.answer(fetch, () => this.present()),
+    );
+  }
+
+  /** Returns whether the state is whole now, and installed. */
+  onState(from: NodeId, message: StateMessage): boolean {
+    this.hears(from, message.committed);
+    const { fetch, state } = this.transfer.receive(from, message, this.consensus.committed);
+    if (fetch !== null) this.env.send(from, { type: 'fetchState', ...fetch });
+    if (state === null) return false;
+    const installed = state as unknown as Installed;
+    this.consensus.install(installed);
+    this.env.checkpoint(this.consensus.shortLog(installed));
+    return true;
+  }
+
+  tickTransfer(): void {
+    const again = this.transfer.tick(this.ahead?.from ?? null);
+    if (again !== null) this.env.send(again.to, { type: 'fetchState', ...again.fetch });
+  }
+
   tick(): void {
     const { committed } = this.consensus;
+    if (this.transfer.arriving !== null) return;
     if (this.ahead !== null && this.ahead.to <= committed) this.ahead = null;
     if (this.pace.isDue(committed, committed < this.goal) && this.ahead !== null) this.ask(this.ahead.from);
     this.goal = this.ahead?.to ?? 0;

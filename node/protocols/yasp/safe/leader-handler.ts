@@ -11,13 +11,13 @@
 // acceptance is durable. `commit` may leave early too, because a decision never changes.
 
 import type { Command, CommandId, Env, NodeId } from '../../../contract.ts';
+import { pagesOf } from '../../../kit/pages.ts';
 import { Votes } from '../../../kit/quorum.ts';
 import { madeCommand } from '../data.ts';
-import { quorumBelow, quorumOf, timeoutOf } from '../options.ts';
-import type { Options } from '../options.ts';
+import { type Options, quorumBelow, quorumOf, timeoutOf } from '../options.ts';
 import type { ConsensusHandler } from './consensus-handler.ts';
 import type { FollowerHandler } from './follower-handler.ts';
-import { pagesOf, valueOf } from './messages.ts';
+import { valueOf } from './messages.ts';
 import type { Accepted, Ack, Commit, Entry, Fetched, Gather, Message, Value } from './messages.ts';
 import { Returns } from './recovery.ts';
 
@@ -298,7 +298,12 @@ export class LeaderHandler {
       ends: false,
     });
     if (this.phase === 'reading') for (const follower of this.others) this.read(follower);
-    else if (this.phase === 'fetching' && this.follower.pace.isDue(this.consensus.committed, true)) this.fetch();
+    else if (
+      this.phase === 'fetching' &&
+      this.follower.transfer.arriving === null &&
+      this.follower.pace.isDue(this.consensus.committed, true)
+    )
+      this.fetch();
     const overdue = [...this.flights.values()].filter(({ sentMs }) => sentMs <= overdueMs);
     for (const follower of this.others) this.resend(follower, overdue);
     for (const flight of overdue) flight.sentMs = this.env.now();

@@ -4,7 +4,7 @@
 //
 // State                | Durable | Meaning
 // consensus.promised   | yes     | the highest round promised; this node never begins a round up to it again
-// consensus.accepted   | yes     | the latest acceptance in each slot
+// consensus.accepted   | yes     | the latest acceptance in each slot after the state
 // consensus.committed  | partly  | written with each acceptance, so the last commits may be learned again
 // round, leader        | no      | the round that this node is in, and its leader if heard
 // leading              | no      | the round that this node leads; a restarted node does not continue it
@@ -17,13 +17,13 @@
 // - Either the leader handler is active, or the follower handler waits for a leader.
 
 import type { Command, Env, Json, Machine, NodeId, Status } from '../../../contract.ts';
-import { timeoutOf } from '../options.ts';
-import type { Options } from '../options.ts';
+import { pagesOf } from '../../../kit/pages.ts';
+import { type Options, timeoutOf } from '../options.ts';
 import { ConsensusHandler } from './consensus-handler.ts';
 import { FollowerHandler } from './follower-handler.ts';
 import { LeaderHandler } from './leader-handler.ts';
-import { fits, leaderOf, messageFrom, pagesOf } from './messages.ts';
-import type { Entry, Fetched, Message, LeaderMessage } from './messages.ts';
+import { fits, leaderOf, messageFrom } from './messages.ts';
+import type { Entry, Fetched, Message, LeaderMessage, StateMessage } from './messages.ts';
 import { Recovery } from './recovery.ts';
 
 type Cause = 'round end' | 'timeout' | 'timer' | 'larger';
@@ -117,6 +117,10 @@ export class SafeMachine implements Machine<Json, Entry> {
         return this.follower.onFetch(from, message);
       case 'fetched':
         return this.onFetched(from, message);
+      case 'state':
+        return this.onState(from, message);
+      case 'fetchState':
+        return this.follower.onFetchState(from, message);
       case 'forward':
         if (this.leading.phase !== 'idle') for (const command of message.commands) this.leading.offer(command);
         return;
@@ -156,6 +160,11 @@ export class SafeMachine implements Machine<Json, Entry> {
       this.bump(this.leading.closing && endCause === 'round end' ? 'timer' : endCause, this.round + 1);
     this.follower.flush();
     this.recovery.end();
+  }
+
+  /** Data that leaders make are written to the original's log, on every node. So none may skip them by a state. */
+  compact(): void {
+    if (this.env.options.dataSize === null) this.consensus.shorten(this.follower.transfer.offeredSlot ?? Infinity);
   }
 
   status(): Status {
@@ -244,6 +253,20 @@ export class SafeMachine implements Machine<Json, Entry> {
     else this.onNack(fetched.round);
   }
 
+  onState(from: NodeId, message: StateMessage): void {
+    const fetches = this.leading.phase === 'fetching' && message.round <= this.round;
+    if (!fetches && this.leading.phase !== 'idle') {
+      this.onNack(message.round);
+      return;
+    }
+    const isInstalled = this.follower.onState(from, message);
+    if (isInstalled) this.unsent = [];
+    if (fetches) this.leading.wait();
+    if (!isInstalled) return;
+    if (fetches) this.leading.fetch();
+    else if (message.committed > this.consensus.committed) this.follower.ask(from);
+  }
+
   // Commands of clients
 
   /**
@@ -276,6 +299,7 @@ export class SafeMachine implements Machine<Json, Entry> {
     this.ticks++;
     this.leading.tick(this.env.now() - 1.5 * this.tickMs);
     if (this.leading.phase === 'idle') this.follower.tick();
+    this.follower.tickTransfer();
     this.recovery.ask(this.leader);
     const late = [...this.consensus.pending.values()].filter(
       ({ since, retryTicks }) => since !== null && this.ticks - since >= retryTicks,

@@ -6,13 +6,26 @@
 //   propose · ack · commit     new values
 //   nack                       the round is below the promise
 //   fetch · fetched            decided values for a node that lags
+//   state · fetchState         if they are forgotten, it gets the state, in parts
 //   forward                    commands of clients, to the leader
 //   recovering · recovered     a node that has lost its disk asks for its vote
 
-import type { Command, Json, NodeId } from '../../../contract.ts';
-import { commandOf, commandsOf, fieldsOf, isNatural } from '../../../kit/shape.ts';
-import type { Fields } from '../../../kit/shape.ts';
-import { utf8Bytes } from '../../../wire.ts';
+import type { Command, Json, NodeId, Position } from '../../../contract.ts';
+import { jsonBytes } from '../../../json-bytes.ts';
+import {
+  form,
+  isBoolean,
+  isCommand,
+  isSlot,
+  isText,
+  list,
+  optional,
+  orNull,
+  readerByType,
+} from '../../../kit/forms.ts';
+import { ENVELOPE_BYTES } from '../../../kit/pages.ts';
+import { isNatural } from '../../../kit/shape.ts';
+import { isStateFetch, isStatePart, type StateFetch, type StatePart } from '../../../kit/state-transfer.ts';
 
 /**
  * `epoch` is the round in which the value was first proposed for this slot. A null command fills a gap, or was proposed
@@ -68,6 +81,9 @@ export type Fetched = {
   readonly upTo: number;
   readonly values: readonly Value[];
 };
+/** `round` and `committed` as in Fetched. */
+export type StateMessage = StatePart & { readonly type: 'state'; readonly round: number; readonly committed: number };
+export type FetchState = StateFetch & { readonly type: 'fetchState' };
 export type Forward = { readonly type: 'forward'; readonly commands: readonly Command[] };
 /** `recovery` is the number that the sender drew when it found its disk lost. */
 export type Recovering = { readonly type: 'recovering'; readonly recovery: number };
@@ -80,7 +96,27 @@ export type Recovered = {
 };
 
 export type LeaderMessage = Read | Propose | Commit;
-export type Message = LeaderMessage | Gather | Ack | Nack | Fetch | Fetched | Forward | Recovering | Recovered;
+export type Message =
+  | LeaderMessage
+  | Gather
+  | Ack
+  | Nack
+  | Fetch
+  | Fetched
+  | StateMessage
+  | FetchState
+  | Forward
+  | Recovering
+  | Recovered;
+
+/** The state after a slot. `round` is the highest that its first node knew of. */
+export type Installed = {
+  readonly at: Position;
+  readonly state: Json;
+  readonly round: number;
+  /** The slots of values that were proposed for nodes without their disks. */
+  readonly returns: readonly number[];
+};
 
 /** One record on disk. */
 export type Entry =
@@ -89,6 +125,8 @@ export type Entry =
   | { readonly type: 'recovery'; readonly recovery: number | null }
   /** Also promises the round. The values of all slots up to `committed` are in earlier records. */
   | { readonly type: 'accept'; readonly round: number; readonly committed: number; readonly values: readonly Value[] }
+  /** Everything up to a slot. Always the first record. */
+  | ({ readonly type: 'state' } & Installed)
   /** Fetched values that follow the commit index, and the round that came with them. */
   | { readonly type: 'learned'; readonly round: number; readonly committed: number; readonly values: readonly Value[] };
 
@@ -100,36 +138,9 @@ export function valueOf({ slot, epoch, command, returned }: Value): Value {
   return returned === undefined ? { slot, epoch, command } : { slot, epoch, command, returned };
 }
 
-/** Space for the fields around a list. */
-const ENVELOPE_BYTES = 512;
-
 /** Whether a message can hold this command. */
 export function fits(command: Command, maxMessageBytes: number): boolean {
-  return utf8Bytes(JSON.stringify(command)) <= maxMessageBytes - ENVELOPE_BYTES;
-}
-
-/** As many of these items as fit into one message, and at least one. */
-export function pageOf<T extends Json>(items: readonly T[], maxMessageBytes: number): readonly T[] {
-  let room = maxMessageBytes - ENVELOPE_BYTES;
-  let count = 0;
-  for (; count < items.length; count++) {
-    room -= utf8Bytes(JSON.stringify(items[count])) + 1;
-    if (room < 0 && count > 0) break;
-  }
-  return items.slice(0, count);
-}
-
-/** Divides items into at most `most` pages that fit into a message. */
-export function* pagesOf<T extends Json>(
-  items: readonly T[],
-  maxMessageBytes: number,
-  most = Infinity,
-): Generator<readonly T[]> {
-  for (let rest = items, count = 0; rest.length > 0 && count < most; count++) {
-    const page = pageOf(rest, maxMessageBytes);
-    rest = rest.slice(page.length);
-    yield page;
-  }
+  return jsonBytes(command) <= maxMessageBytes - ENVELOPE_BYTES;
 }
 
 /** No correct node sends more. A larger round would make a number overflow. */
@@ -140,72 +151,33 @@ function isRound(value: Json | undefined): value is number {
   return isNatural(value) && value < MAX_ROUND;
 }
 
-function isSlot(value: Json | undefined): value is number {
-  return isNatural(value) && value > 0;
-}
+const isValue = form({ slot: isSlot, epoch: isRound, command: orNull(isCommand), returned: optional(isText) });
+const areAccepted = list(form({ round: isRound }, isValue), MAX_SLOTS);
+const hasValues = form({ round: isRound, committed: isNatural, values: list(isValue, MAX_SLOTS) });
+const isDecision = form({ round: isRound, committed: isNatural, ends: isBoolean });
 
-function isValue(value: Json): boolean {
-  const fields = fieldsOf(value);
-  if (fields === null || !isSlot(fields['slot']) || !isRound(fields['epoch'])) return false;
-  const { command, returned } = fields;
-  if (returned !== undefined && typeof returned !== 'string') return false;
-  return command === null || (command !== undefined && commandOf(command) !== null);
-}
-
-function isAccepted(value: Json): boolean {
-  return isValue(value) && isRound(fieldsOf(value)?.['round']);
-}
-
-function isList(value: Json | undefined, isItem: (item: Json) => boolean): boolean {
-  return Array.isArray(value) && value.length <= MAX_SLOTS && value.every(isItem);
-}
-
-function hasShape(message: Fields, ofLeader: boolean): boolean {
-  switch (message['type']) {
-    case 'read':
-      return ofLeader && isSlot(message['from']);
-    case 'gather':
-      return (
-        isRound(message['round']) &&
-        isSlot(message['from']) &&
-        (message['next'] === null || isSlot(message['next'])) &&
-        isNatural(message['committed']) &&
-        isList(message['values'], isAccepted)
-      );
-    case 'impose':
-    case 'propose':
-      return ofLeader && isNatural(message['committed']) && isList(message['values'], isValue);
-    case 'ack':
-      return isRound(message['round']) && isList(message['slots'], isSlot);
-    case 'decide':
-    case 'commit':
-      return ofLeader && isNatural(message['committed']) && typeof message['ends'] === 'boolean';
-    case 'nack':
-      return isRound(message['promised']);
-    case 'fetch':
-      return isSlot(message['from']) && isNatural(message['most']);
-    case 'fetched':
-      return (
-        isRound(message['round']) &&
-        isNatural(message['committed']) &&
-        isNatural(message['upTo']) &&
-        isList(message['values'], isValue)
-      );
-    case 'forward':
-      return commandsOf(message['commands']) !== null;
-    case 'recovering':
-      return isNatural(message['recovery']);
-    case 'recovered':
-      return ofLeader && isSlot(message['slot']) && isNatural(message['recovery']);
-    default:
-      return false;
-  }
-}
+const read = readerByType<Message>({
+  read: form({ round: isRound, from: isSlot }),
+  gather: form({ round: isRound, from: isSlot, next: orNull(isSlot), committed: isNatural, values: areAccepted }),
+  impose: hasValues,
+  propose: hasValues,
+  ack: form({ round: isRound, slots: list(isSlot, MAX_SLOTS) }),
+  decide: isDecision,
+  commit: isDecision,
+  nack: form({ promised: isRound }),
+  fetch: form({ from: isSlot, most: isNatural }),
+  fetched: form({ upTo: isNatural }, hasValues),
+  state: form({ round: isRound, committed: isNatural }, isStatePart),
+  fetchState: form({}, isStateFetch),
+  forward: form({ commands: list(isCommand) }),
+  recovering: form({ recovery: isNatural }),
+  recovered: form({ round: isRound, slot: isSlot, recovery: isNatural }),
+});
+const OF_LEADERS = new Set<Message['type']>(['read', 'impose', 'propose', 'decide', 'commit', 'recovered']);
 
 /** Returns null if this is no message of YASP, or if only the leader of its round may send it and the sender is not. */
 export function messageFrom(from: NodeId, json: Json, members: readonly NodeId[]): Message | null {
-  const fields = fieldsOf(json);
-  if (fields === null || !members.includes(from)) return null;
-  const round = fields['round'];
-  return hasShape(fields, isRound(round) && leaderOf(round, members) === from) ? (json as unknown as Message) : null;
+  const message = read(json);
+  if (message === null || !members.includes(from)) return null;
+  return OF_LEADERS.has(message.type) && leaderOf((message as Read).round, members) !== from ? null : message;
 }

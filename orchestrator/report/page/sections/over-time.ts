@@ -3,6 +3,7 @@
 
 import type { Chart } from '../../charts/chart.ts';
 import { linkCharts } from '../../charts/link-chart.ts';
+import { pendingChart } from '../../charts/pending-chart.ts';
 import { roleChart } from '../../charts/role-chart.ts';
 import {
   clockChart,
@@ -26,7 +27,7 @@ const MAX_CHARTED = 16;
 /** All charts of these runs but the curves of a sweep, in the order of the page. */
 export type Drawn = {
   readonly [
-    section in 'latency' | 'clocks' | 'links' | 'roles' | 'distributions' | 'throughput' | 'parts'
+    section in 'latency' | 'clocks' | 'links' | 'roles' | 'distributions' | 'throughput' | 'pending' | 'parts'
   ]: readonly Chart[];
 };
 
@@ -43,6 +44,7 @@ export function drawn(all: readonly RunGroup[]): Drawn {
     roles: series.map(roleChart),
     distributions: distributions(groups),
     throughput: series.map((each) => throughputChart(each, throughput)),
+    pending: series.map(pendingChart).filter((each) => each !== null),
     parts: attributionCharts(series),
   };
 }
@@ -84,6 +86,10 @@ export function overTime(all: readonly RunGroup[], charts: Drawn, folded: boolea
       { title: 'Throughput over time', about: 'Answers per second; dotted: commands sent per second.', folded: true },
       panels(charts.throughput),
     ),
+    pending: section(
+      { title: 'In the log, not committed', about: aboutPending(records), folded },
+      panels(charts.pending),
+    ),
     parts: attributionSection(groups, charts.parts),
   };
 }
@@ -101,6 +107,11 @@ function aboutLatency(records: readonly RunRecord[], left: number): string {
   const shaded = records.some(({ faults }) => faults.length > 0) ? ' Shaded: faults.' : '';
   const more = left > 0 ? ` The first ${MAX_CHARTED} set-ups are drawn; the tables also show the other ${left}.` : '';
   return `${dots}${signs}${shaded} Time counts from the end of the warm-up.${more}`;
+}
+
+function aboutPending(records: readonly RunRecord[]): string {
+  const ticks = [...new Set(records.flatMap(({ pending }) => (pending === null ? [] : [pending.tick])))];
+  return `Slots that stood in the log and waited for a ${ticks.join(' or ')}.`;
 }
 
 function aboutRoles(records: readonly RunRecord[]): string {

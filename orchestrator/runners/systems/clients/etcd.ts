@@ -1,16 +1,21 @@
-// etcd by its JSON gateway, which costs a tenth of a millisecond more than gRPC and needs no library.
+// etcd by its JSON gateway, which adds a tenth of a millisecond. In the closed loop the gateway's processor time would
+// lower the throughput, so commands go by gRPC there.
 
 import type { Pool } from 'undici';
 import type { KeyOperation } from '../../../../node/contract.ts';
 import type { ClientSpec } from '../../../systems/spec.ts';
+import { fieldOf, type Fields, GrpcChannel } from './grpc.ts';
 import { openPool, outcomeOf, request } from './http-request.ts';
-import { type Answer, type ClientKind, type Place, unsupported } from './member-client.ts';
+import { type Answer, type ClientKind, type MemberClient, type Place, unsupported } from './member-client.ts';
 import { secretOf } from './secrets.ts';
 
 type Spec = Extract<ClientSpec, { kind: 'etcd' }>;
 
 const MOVE_WITHIN_MS = 5_000;
 const PREPARE_WITHIN_MS = 10_000;
+/** What a transaction compares. */
+const BY_CREATION = 1;
+const BY_VALUE = 3;
 const FAILED_PRECONDITION = 9;
 const UNAUTHENTICATED = 16;
 /**
@@ -50,6 +55,26 @@ function callOf(op: KeyOperation): {
     default:
       return { path: '/v3/kv/put', body: { key, value: encoded(op.value) }, value: () => null };
   }
+}
+
+/** The same for gRPC. The numbers of the fields are those of etcd's rpc.proto. */
+function grpcCallOf(op: KeyOperation): {
+  readonly method: string;
+  readonly fields: Fields;
+  readonly value: (answer: Buffer) => string | null;
+} {
+  if (op.type === 'get') {
+    const value = (answer: Buffer) => {
+      const pair = fieldOf(answer, 2);
+      return pair instanceof Buffer ? String(fieldOf(pair, 5) ?? '') : null;
+    };
+    return { method: 'Range', fields: { 1: op.key }, value };
+  }
+  const put = { 1: op.key, 2: op.value };
+  if (op.type !== 'cas') return { method: 'Put', fields: put, value: () => null };
+  const compare: Fields =
+    op.expect === null ? { 2: BY_CREATION, 3: op.key, 5: 0 } : { 2: BY_VALUE, 3: op.key, 7: op.expect };
+  return { method: 'Txn', fields: { 1: compare, 2: { 2: put } }, value: (answer) => String(fieldOf(answer, 2) === 1) };
 }
 
 type Found = { readonly kvs?: readonly { readonly value?: string }[]; readonly succeeded?: boolean };
@@ -131,24 +156,51 @@ function answerOf(error: unknown): Answer {
     : { outcome: 'unknown', reason: 'connection', error: message };
 }
 
+/** Logs in before the first command, and again when etcd has forgotten the token. */
+function loggedIn(
+  pool: Pool,
+  spec: Spec,
+  ask: (op: KeyOperation, withinMs: number, headers: Headers) => Promise<string | null>,
+): MemberClient['submit'] {
+  const submit = async (op: KeyOperation, withinMs: number, again = false): Promise<Answer> => {
+    if (op.type === 'append') return unsupported(op);
+    const login = loginOnce(pool, spec, withinMs);
+    try {
+      return { outcome: 'ok', value: await ask(op, withinMs, await login) };
+    } catch (error) {
+      if (again || !(error instanceof Refused) || error.code !== UNAUTHENTICATED) throw error;
+      if (logins.get(spec) === login) logins.delete(spec);
+      return submit(op, withinMs, true);
+    }
+  };
+  return (op, withinMs) => submit(op, withinMs).catch(answerOf);
+}
+
 export const etcd: ClientKind<Spec> = {
   open(place, spec) {
     const pool = openPool(place, spec.port, spec.tls);
-    const submit = async (op: KeyOperation, withinMs: number, again = false): Promise<Answer> => {
-      if (op.type === 'append') return unsupported(op);
-      const { path, body, value } = callOf(op);
-      const login = loginOnce(pool, spec, withinMs);
-      try {
-        return { outcome: 'ok', value: value(await post(pool, path, body, withinMs, await login)) };
-      } catch (error) {
-        if (again || !(error instanceof Refused) || error.code !== UNAUTHENTICATED) throw error;
-        if (logins.get(spec) === login) logins.delete(spec);
-        return submit(op, withinMs, true);
-      }
-    };
     return {
-      submit: (op, withinMs) => submit(op, withinMs).catch(answerOf),
+      submit: loggedIn(pool, spec, async (op, withinMs, headers) => {
+        const { path, body, value } = callOf(op);
+        return value(await post(pool, path, body, withinMs, headers));
+      }),
       close: () => void pool.destroy(),
+    };
+  },
+  openShared(place, spec) {
+    const pool = openPool(place, spec.port, spec.tls);
+    const channel = new GrpcChannel(place, spec.port, spec.tls);
+    return {
+      submit: loggedIn(pool, spec, async (op, withinMs, headers) => {
+        const { method, fields, value } = grpcCallOf(op);
+        const answer = await channel.call(`/etcdserverpb.KV/${method}`, fields, withinMs, headers);
+        if (answer.code !== 0) throw new Refused(answer);
+        return value(answer.body);
+      }),
+      close() {
+        channel.close();
+        void pool.destroy();
+      },
     };
   },
   async prepare(places, spec, owned) {

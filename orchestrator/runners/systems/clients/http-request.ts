@@ -16,7 +16,7 @@ export type HttpRequest = {
 /** Errors that come before a byte has left. */
 const NEVER_SENT = new Set(['ECONNREFUSED', 'EHOSTUNREACH', 'ENETUNREACH', 'UND_ERR_CONNECT_TIMEOUT']);
 
-function filesOf({ ca, cert, key, name }: Tls): object {
+export function filesOf({ ca, cert, key, name }: Tls): object {
   const files = Object.entries({ ca, cert, key }).flatMap(([option, path]) =>
     path === undefined ? [] : [[option, readFileSync(path)] as const],
   );

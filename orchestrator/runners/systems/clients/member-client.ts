@@ -47,6 +47,8 @@ export type Views = ReadonlyMap<NodeId, View>;
 
 export type ClientKind<Spec extends ClientSpec = ClientSpec> = {
   open(place: Place, spec: Spec): MemberClient;
+  /** The cheapest client, for the closed loop: it carries any number of commands at a time, and connects again. */
+  openShared?(place: Place, spec: Spec): MemberClient;
   /** Rejects when the member does not answer. */
   look(place: Place, spec: Spec, withinMs: number): Promise<View>;
   /**

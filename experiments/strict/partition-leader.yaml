@@ -1,0 +1,11 @@
+# The leader is cut off from all others. It may answer nobody then, not even a read.
+# Afterwards it follows the next one.
+name: partition-leader
+protocols: [raft, paxos, stick, yasp]
+nodes: 5
+network: { wan: lan }
+load: { workload: register, keys: 50, reads: 50%, rate: 100/s, target: spread, timeout: 4s }
+run: { warmup: 2s, measure: 10s, settle: 4s }
+faults:
+  - { at: 2s, isolate-leader: true, for: 3s }
+expect: { outage: below 2s, fault.max: below 4s, behind: below 100 }

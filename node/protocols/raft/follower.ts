@@ -1,0 +1,162 @@
+// A follower in one term, of one leader or none (paper §5.3). What it knows of the leader's log ends with this object.
+
+import type { Command, NodeId } from '../../contract.ts';
+import { EarlyEntries } from './early-entries.ts';
+import type { DurableLog } from './log.ts';
+import type { Accepted, AppendEntries, Message, RaftEnv, ReadIndexReply, Refused } from './messages.ts';
+import type { Votes } from './votes.ts';
+
+type WaitingReads = { readonly commands: readonly Command[]; askedMs: number };
+
+export class Follower {
+  readonly name = 'follower';
+  readonly leader: NodeId | null;
+  readonly env: RaftEnv;
+  readonly votes: Votes;
+  readonly log: DurableLog;
+  /**
+   * Whether the leader's entries have matched this log. From then on, a gap before new entries means that messages were
+   * lost or overtaken, and not that the logs differ.
+   */
+  matchesLeader = false;
+  earlyEntries = new EarlyEntries();
+  /** The log equals the leader's up to here: first as far as it is committed, because every later leader has that. */
+  verifiedIndex: number;
+  /** Whether to acknowledge at the end of this turn. */
+  acknowledges = false;
+  /** This server is to be the next leader, once its log has reached this index. */
+  successionAt: number | null = null;
+  /** Reads that wait for the leader's commit index, by the number under which it was asked. */
+  reads = new Map<number, WaitingReads>();
+  freshReads: Command[] = [];
+  lastRead = 0;
+
+  constructor(leader: NodeId | null, env: RaftEnv, votes: Votes, log: DurableLog) {
+    this.leader = leader;
+    this.env = env;
+    this.votes = votes;
+    this.log = log;
+    this.verifiedIndex = log.commitIndex;
+  }
+
+  appendEntries(from: NodeId, message: AppendEntries): void {
+    const { prevLogIndex } = message;
+    const { log, env } = this;
+    if (this.accept(message)) {
+      this.matchesLeader = true;
+      let early = this.earlyEntries.take(log.lastIndex);
+      while (early !== null) {
+        this.accept(early);
+        early = this.earlyEntries.take(log.lastIndex);
+      }
+    } else if (prevLogIndex > log.lastIndex) {
+      if (this.matchesLeader) this.earlyEntries.add(message);
+      else env.send(from, refused(this.votes, prevLogIndex, 0, log.lastIndex + 1));
+    } else {
+      env.send(
+        from,
+        refused(this.votes, prevLogIndex, log.termAt(prevLogIndex), log.entries.firstOfTermAt(prevLogIndex)),
+      );
+    }
+  }
+
+  /** Returns false if this log lacks the entry that comes before the new ones. */
+  accept(message: AppendEntries): boolean {
+    const { log } = this;
+    const { leaderCommit } = message;
+    // What this log has forgotten is committed, so the leader has the same.
+    const forgotten = Math.min(Math.max(0, log.entries.base - message.prevLogIndex), message.entries.length);
+    const prevLogIndex = message.prevLogIndex + forgotten;
+    const entries = forgotten === 0 ? message.entries : message.entries.slice(forgotten);
+    if (prevLogIndex >= log.entries.base) {
+      const prevLogTerm = forgotten === 0 ? message.prevLogTerm : message.entries[forgotten - 1]?.term;
+      if (prevLogIndex > log.lastIndex || log.termAt(prevLogIndex) !== prevLogTerm) return false;
+    }
+    let known = 0;
+    while (known < entries.length && log.termAt(prevLogIndex + known + 1) === entries[known]?.term) known++;
+    if (known < entries.length) log.replaceFrom(prevLogIndex + known + 1, entries.slice(known));
+    this.verified(prevLogIndex + entries.length);
+    log.commitUpTo(Math.min(leaderCommit, this.verifiedIndex));
+    return true;
+  }
+
+  /** The log equals the leader's up to this index, which is acknowledged at the end of the turn. */
+  verified(index: number): void {
+    this.verifiedIndex = Math.max(this.verifiedIndex, index);
+    this.acknowledges = true;
+  }
+
+  /** Whether the leader has chosen this server as the next one, and its log is ready. */
+  get isReadyToLead(): boolean {
+    return this.successionAt !== null && this.verifiedIndex >= this.successionAt;
+  }
+
+  /** Asks the leader once for all reads of a turn. */
+  read(command: Command): void {
+    this.freshReads.push(command);
+  }
+
+  /**
+   * The leader had committed this index after it was asked. Entries that equal the leader's are committed here, too, so
+   * the read need not wait for the next heartbeat.
+   */
+  readIndexReply({ read, index }: ReadIndexReply): void {
+    const waiting = this.reads.get(read);
+    if (waiting === undefined) return;
+    this.reads.delete(read);
+    this.log.commitUpTo(Math.min(index, this.verifiedIndex));
+    for (const command of waiting.commands) this.env.serve(command, index);
+  }
+
+  /** Asks again for reads that have waited for this long. */
+  repeatReads(afterMs: number): void {
+    const nowMs = this.env.now();
+    for (const [read, waiting] of this.reads) {
+      if (nowMs - waiting.askedMs < afterMs) continue;
+      waiting.askedMs = nowMs;
+      this.tell({ type: 'readIndex', term: this.votes.currentTerm, read });
+    }
+  }
+
+  turn(): void {
+    if (this.leader === null) return;
+    if (this.freshReads.length > 0) {
+      this.reads.set(++this.lastRead, { commands: this.freshReads, askedMs: this.env.now() });
+      this.freshReads = [];
+      this.tell({ type: 'readIndex', term: this.votes.currentTerm, read: this.lastRead });
+    }
+    if (!this.acknowledges) return;
+    this.acknowledges = false;
+    this.env.send(this.leader, accepted(this.votes, this.verifiedIndex));
+  }
+
+  /** Questions to the leader promise nothing, so they need not wait for the disk. */
+  tell(message: Message): void {
+    if (this.leader !== null) this.env.sendBeforeDurable(this.leader, message);
+  }
+
+  /** Its leader leads no longer: whoever comes next has to answer. */
+  end(): void {
+    const waiting = [...this.reads.values()].flatMap(({ commands }) => commands);
+    for (const { id } of [...waiting, ...this.freshReads]) this.env.reject(id, 'not-leader');
+  }
+}
+
+const ownRecovery = ({ recovery }: Votes): { readonly recovery?: number } => (recovery === null ? {} : { recovery });
+
+export function accepted(votes: Votes, matchIndex: number): Accepted {
+  const { currentTerm: term } = votes;
+  return { type: 'appendEntriesReply', term, success: true, matchIndex, ...ownRecovery(votes) };
+}
+
+export function refused(votes: Votes, prevLogIndex: number, conflictTerm: number, conflictIndex: number): Refused {
+  return {
+    type: 'appendEntriesReply',
+    term: votes.currentTerm,
+    success: false,
+    prevLogIndex,
+    conflictTerm,
+    conflictIndex,
+    ...ownRecovery(votes),
+  };
+}
