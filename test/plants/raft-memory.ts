@@ -11,10 +11,19 @@ export const RAFT_MEMORY_PLANTS: readonly Plant[] = [
       'needs entries of a dead leader and the first heartbeat of the next one in one turn of a node that has not ' +
       'voted, and a majority that depends on it',
     explore: '--set preVote=false --leader n1 --commands 0 --crashes 1 --timers 2 --together 2 --depth 8'.split(' '),
-    from: 'const follower = new Follower(leader, env, votes, log);',
+    from: 'this.role = follower;',
     to:
-      'const follower = new Follower(leader, env, votes, log); if (role.name === "follower" && role.acknowledges) { ' +
+      'this.role = follower; if (role.name === "follower" && role.acknowledges) { ' +
       'follower.verifiedIndex = role.verifiedIndex; follower.acknowledges = true; }',
+  },
+  {
+    error: 'a follower that follows its leader again numbers its reads anew',
+    scenario: 'read-late-reply',
+    file: '/node/protocols/raft/follower.ts',
+    options: { reads: 'index' },
+    beyondHunts: 'needs an answer that is late by an election timeout, while its leader stays',
+    from: 'this.readNumbers = readNumbers;',
+    to: 'this.readNumbers = readNumbers; readNumbers.last = null;',
   },
   {
     error: 'a leader elected again takes commands of its earlier term for its own',

@@ -4,6 +4,7 @@ import type { Command, NodeId } from '../../contract.ts';
 import { EarlyEntries } from './early-entries.ts';
 import type { DurableLog } from './log.ts';
 import type { Accepted, AppendEntries, Message, RaftEnv, ReadIndexReply, Refused } from './messages.ts';
+import type { ReadNumbers } from './reads.ts';
 import type { Votes } from './votes.ts';
 
 type WaitingReads = { readonly commands: readonly Command[]; askedMs: number };
@@ -14,6 +15,7 @@ export class Follower {
   readonly env: RaftEnv;
   readonly votes: Votes;
   readonly log: DurableLog;
+  readonly readNumbers: ReadNumbers;
   /**
    * Whether the leader's entries have matched this log. From then on, a gap before new entries means that messages were
    * lost or overtaken, and not that the logs differ.
@@ -29,13 +31,13 @@ export class Follower {
   /** Reads that wait for the leader's commit index, by the number under which it was asked. */
   reads = new Map<number, WaitingReads>();
   freshReads: Command[] = [];
-  lastRead = 0;
 
-  constructor(leader: NodeId | null, env: RaftEnv, votes: Votes, log: DurableLog) {
+  constructor(leader: NodeId | null, env: RaftEnv, votes: Votes, log: DurableLog, readNumbers: ReadNumbers) {
     this.leader = leader;
     this.env = env;
     this.votes = votes;
     this.log = log;
+    this.readNumbers = readNumbers;
     this.verifiedIndex = log.commitIndex;
   }
 
@@ -121,9 +123,10 @@ export class Follower {
   turn(): void {
     if (this.leader === null) return;
     if (this.freshReads.length > 0) {
-      this.reads.set(++this.lastRead, { commands: this.freshReads, askedMs: this.env.now() });
+      const read = this.readNumbers.next();
+      this.reads.set(read, { commands: this.freshReads, askedMs: this.env.now() });
       this.freshReads = [];
-      this.tell({ type: 'readIndex', term: this.votes.currentTerm, read: this.lastRead });
+      this.tell({ type: 'readIndex', term: this.votes.currentTerm, read });
     }
     if (!this.acknowledges) return;
     this.acknowledges = false;

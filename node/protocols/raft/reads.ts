@@ -4,6 +4,7 @@
 
 import type { Command, NodeId } from '../../contract.ts';
 import type { Configurations } from './configurations.ts';
+import type { RaftEnv } from './messages.ts';
 
 /** Of a client of the leader, or of a follower that serves the read itself. */
 export type Read = { readonly command: Command } | { readonly follower: NodeId; readonly read: number };
@@ -16,6 +17,25 @@ type Round = {
 
 /** A leader refuses reads while this many wait. */
 const MAX_WAITING = 16_384;
+const FIRST_NUMBERS = 2 ** 32;
+
+/**
+ * Numbers the questions of a follower. A late answer to an earlier question has an old index, so no number may come
+ * twice in a term: they go on when the server changes its role, and begin at a random one in each life.
+ */
+export class ReadNumbers {
+  readonly env: RaftEnv;
+  last: number | null = null;
+
+  constructor(env: RaftEnv) {
+    this.env = env;
+  }
+
+  next(): number {
+    this.last ??= Math.floor(this.env.random() * FIRST_NUMBERS);
+    return ++this.last;
+  }
+}
 
 export class Reads {
   /** Not asked for yet. */

@@ -42,6 +42,7 @@ import type {
   TimeoutNow,
 } from './messages.ts';
 import { type Settings, settingsOf } from './options.ts';
+import { ReadNumbers } from './reads.ts';
 import { Votes } from './votes.ts';
 
 export class Server implements Machine<Json, DiskEntry> {
@@ -51,6 +52,7 @@ export class Server implements Machine<Json, DiskEntry> {
   readonly log: DurableLog;
   readonly electionTimer: ElectionTimer;
   readonly transfer: StateTransfer;
+  readonly readNumbers: ReadNumbers;
   role: Follower | Candidate | Leader;
   /** True for the pinned leader until a leader is known: it does not wait for an election timeout. */
   campaignsAtOnce = false;
@@ -62,7 +64,8 @@ export class Server implements Machine<Json, DiskEntry> {
     this.log = new DurableLog(env);
     this.electionTimer = new ElectionTimer(env);
     this.transfer = new StateTransfer(env);
-    this.role = new Follower(null, env, this.votes, this.log);
+    this.readNumbers = new ReadNumbers(env);
+    this.role = new Follower(null, env, this.votes, this.log, this.readNumbers);
   }
 
   start(entries: readonly DiskEntry[]): void {
@@ -264,7 +267,7 @@ export class Server implements Machine<Json, DiskEntry> {
   becomeFollower(term: number, leader: NodeId | null, votedFor: NodeId | null = null): Follower {
     const { env, votes, log, role } = this;
     if (term > votes.currentTerm) votes.save(term, votedFor);
-    const follower = new Follower(leader, env, votes, log);
+    const follower = new Follower(leader, env, votes, log, this.readNumbers);
     this.role = follower;
     role.end(votedFor);
     if (role.name === 'leader') this.electionTimer.start();
