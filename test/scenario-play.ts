@@ -17,6 +17,8 @@ type Played = {
   readonly letters: readonly { readonly from: NodeId; readonly to: NodeId }[];
   /** Whether the protocol survives that a node loses its disk. */
   readonly losesDisks: boolean;
+  /** Without restarts, crashes would soon leave nobody to play with. */
+  readonly restarts: boolean;
   run(command: string, more: readonly string[]): readonly string[];
 };
 
@@ -85,7 +87,7 @@ class Play {
     if (down !== undefined && (node === undefined || dice.chance(0.1))) this.#run(`start ${down}`);
     else if (node === undefined) return;
     else if (dice.chance(0.015)) this.#cut = this.#cut === undefined ? node : undefined;
-    else if (dice.chance(0.008)) this.#run(`crash ${node}`);
+    else if (this.#played.restarts && dice.chance(0.008)) this.#run(`crash ${node}`);
     else if (this.#changing.length > 0 && dice.chance(0.02)) this.#reconfigure(node);
     else if (this.#played.losesDisks && dice.chance(0.004)) this.#wipe();
     else if (dice.chance(0.01)) this.#run(`compact ${node}`);

@@ -77,6 +77,10 @@ class Scenario {
     this.protocol = protocol;
   }
 
+  get restarts(): boolean {
+    return this.protocol.restartable !== false;
+  }
+
   get losesDisks(): boolean {
     const changes = [...this.nodes.values()].some(({ joining }) => joining);
     return this.nodes.size > 2 && !changes && survivesLostDisk(this.protocol, this.settings.options);
