@@ -83,7 +83,7 @@ const tried =
 /** The unit tests in the protocol's folder that import the mutated file (more than its types). */
 function testsOf(protocol: string, { file }: Replacement): readonly string[] {
   // Parts are also tested through the machine that makes them.
-  const imports = new RegExp(`^import (?!type).*/(${basename(file)}|server.ts|process.ts)'`, 'm');
+  const imports = new RegExp(`^import (?!type).*/(${basename(file)}|server.ts|process.ts|machine.ts)'`, 'm');
   return projectFiles().filter(
     (test) =>
       test.startsWith(`node/protocols/${protocol}/`) &&

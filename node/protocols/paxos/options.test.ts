@@ -1,34 +1,12 @@
 // Tests of the options of Paxos and of its latency formula.
 
 import { describe, expect, test } from 'vitest';
+import { facts } from '../../../test/three-places.ts';
 import type { ExpectedLoad, Facts } from '../../contract.ts';
 import { paxos } from '../paxos.ts';
 import { expected } from './expected-latency.ts';
 import { DEFAULTS, leadership, leaderOf, resolve, settledOptions } from './options.ts';
 import type { Options } from './options.ts';
-
-const RTT_MS: { readonly [pair: string]: number } = {
-  'n1 n2': 20,
-  'n1 n3': 80,
-  'n2 n3': 90,
-  'paris n1': 6,
-  'paris n2': 2,
-  'paris n3': 70,
-};
-const ends = (a: string, b: string) => (RTT_MS[`${a} ${b}`] ?? RTT_MS[`${b} ${a}`] ?? 0) / 2;
-const places = ['n1', 'n2', 'n3', 'paris'];
-
-function facts(more: Partial<Facts> = {}): Facts {
-  return {
-    members: ['n1', 'n2', 'n3'],
-    leader: null,
-    clockErrorMs: 0,
-    fsyncMs: 1,
-    frameBytes: 1400,
-    oneWayMs: Object.fromEntries(places.map((a) => [a, Object.fromEntries(places.map((b) => [b, ends(a, b)]))])),
-    ...more,
-  };
-}
 
 const resolved = (given: Partial<Options>, more: Partial<Facts> = {}) =>
   resolve({ ...DEFAULTS, ...given }, facts(more));

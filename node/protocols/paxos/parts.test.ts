@@ -165,3 +165,11 @@ test('votes below the first slot asked for are ignored', () => {
   expect(promises.add('n2', { type: 'promise', ballot: 2048, from: 1, next: null, compactedTo: 0, votes }, 5)).toBe(5);
   expect([...promises.found.keys()]).toEqual([5]);
 });
+
+test('the pages of an earlier ballot do not count in the next one', () => {
+  const promises = new Promises();
+  promises.add('n2', { type: 'promise', ballot: 1024, from: 1, next: null, compactedTo: 0, votes: [] }, 1);
+  expect(promises.beyond).toBe(1);
+  promises.clear();
+  expect(promises.beyond).toBe(0);
+});

@@ -203,3 +203,11 @@ test('the congestion window halves while values are late, and grows back to the 
   expect(subject.nextProposals(300).proposed).toHaveLength(32);
   expect(Array.from({ length: 7 }, () => after(300))).toEqual([40, 50, 63, 79, 99, 124, 128]);
 });
+
+test('a command that already has an undecided slot waits for it, and is not proposed again', () => {
+  const subject = established();
+  subject.learner.index.add(command(1), 3);
+  subject.enqueue(command(1));
+  expect(subject.queue).toEqual([]);
+  expect(subject.returned({ slot: 3, epoch: 2048, command: null })).toEqual([command(1)]);
+});

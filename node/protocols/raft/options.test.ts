@@ -1,31 +1,9 @@
 // Tests of Raft's options and of its latency formula.
 
 import { describe, expect, test } from 'vitest';
+import { facts } from '../../../test/three-places.ts';
 import type { ExpectedLoad, Facts } from '../../contract.ts';
-import { DEFAULTS, election, expected, readsDiffer, resolve } from './options.ts';
-
-const RTT_MS: { readonly [pair: string]: number } = {
-  'n1 n2': 20,
-  'n1 n3': 80,
-  'n2 n3': 90,
-  'paris n1': 6,
-  'paris n2': 2,
-  'paris n3': 70,
-};
-const ends = (a: string, b: string) => (RTT_MS[`${a} ${b}`] ?? RTT_MS[`${b} ${a}`] ?? 0) / 2;
-const places = ['n1', 'n2', 'n3', 'paris'];
-
-function facts(more: Partial<Facts> = {}): Facts {
-  return {
-    members: ['n1', 'n2', 'n3'],
-    leader: null,
-    clockErrorMs: 0,
-    fsyncMs: 1,
-    frameBytes: 1400,
-    oneWayMs: Object.fromEntries(places.map((a) => [a, Object.fromEntries(places.map((b) => [b, ends(a, b)]))])),
-    ...more,
-  };
-}
+import { advice, DEFAULTS, election, expected, readsDiffer, resolve } from './options.ts';
 
 const near = facts({ oneWayMs: {} });
 
@@ -172,6 +150,20 @@ test('regions that should lead become their nodes, and unknown ones are named', 
   expect(preferred(['rome', 'n1']).options.preferredLeaders).toEqual(['n2', 'n3', 'n1']);
   expect(preferred(['bonn']).problems).toEqual([
     { level: 'error', option: 'preferredLeaders', message: 'names bonn; there are n1, n2, n3, oslo, rome' },
+  ]);
+});
+
+test.each([['n1'], [[1]]])('preferred leaders are a list of names, not %j', (given) => {
+  expect(resolve({ ...DEFAULTS, preferredLeaders: given as never }, near).problems).toMatchObject([
+    { level: 'error', message: 'is a list of nodes or regions such as [n1, n2], best first' },
+  ]);
+});
+
+test("advice offers the paper's timeouts and two narrower ranges", () => {
+  expect(advice(near).map(({ options, because }) => [options.electionTimeoutMs, because.includes('paper')])).toEqual([
+    ['auto', true],
+    [[150, 225], false],
+    [[150, 188], false],
   ]);
 });
 

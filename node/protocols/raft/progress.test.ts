@@ -17,6 +17,12 @@ function pipelining(): Progress {
 }
 
 describe('a leader', () => {
+  test('goes on behind what a follower has acknowledged, also if it has guessed more', () => {
+    const progress = new Progress(10, 60_000, 0);
+    progress.accepted(accepted(4));
+    expect([progress.probing, progress.nextIndex]).toEqual([false, 5]);
+  });
+
   test('probes with one message, and pipelines once it is accepted', () => {
     const progress = new Progress(10, 60_000, 0);
     expect(progress.canSend).toBe(true);

@@ -264,3 +264,20 @@ describe('the leader', () => {
     ]);
   });
 });
+
+test('a consensus is hashed only once', () => {
+  expect(refTo(first)).toBe(refTo(first));
+});
+
+test('a proposal names a node that has returned by its name and number, or is none', () => {
+  const read = (returned: Json) => proposalOf({ ...first, returned });
+  expect(read({ node: 'n2', recovery: 7 })?.returned).toEqual({ node: 'n2', recovery: 7 });
+  expect(read({ node: 'n2' })).toBeNull();
+});
+
+test('a chain forgets a change of members together with its consensus', () => {
+  const chain = chainOf(first, consensus(3, first, { log_entries: [change] }));
+  expect(chain.changes).toEqual([{ id: change.id, length: 2 }]);
+  chain.truncate(1);
+  expect(chain.changes).toEqual([]);
+});

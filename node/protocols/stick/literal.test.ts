@@ -22,6 +22,20 @@ describe('rounds', () => {
     expect(bench('n1', 1).taken()).toEqual([{ type: 'alarm', name: 'round', atMs: 2000 }]);
   });
 
+  test('are entered by a command that comes before the alarm', () => {
+    const { machine, clock } = bench('n1', 1);
+    clock.ms = 2_000;
+    machine.commands([put('c1:1')]);
+    expect(machine.status().epoch).toBe(2);
+  });
+
+  test('go on when their alarm comes while the clock still shows the old one', () => {
+    const { at, taken } = bench('n1', 1);
+    taken();
+    at(1_999, 'round');
+    expect(taken()).toEqual([{ type: 'alarm', name: 'round', atMs: 2000 }]);
+  });
+
   test('only ascend, also when the clock is set back', () => {
     const { machine, clock, sends } = bench('n1', 5);
     const first = consensus(5, null, 'c1:1');
@@ -73,6 +87,21 @@ describe('a voter', () => {
       { type: 'commit', id: 'c1:1', at: { epoch: 5, slot: 1 } },
       { type: 'send', to: ['n5'], message: { vote: { round: 6, voter: '10.0.0.1' } } },
     ]);
+  });
+
+  test('does not vote in a new round for what waited in the last one', () => {
+    const { machine, at, sends } = bench('n1', 6);
+    machine.message('n5', { protoconsensus: second });
+    at(7_000, 'round');
+    machine.message('n3', { catchup: { round: 7, consensuses: [first] } });
+    expect(votes(sends())).toBe(0);
+  });
+
+  test('keeps a command of its client only until it is committed', () => {
+    const { machine } = bench('n1', 5);
+    machine.commands([put('c1:1'), put('c2:1')]);
+    machine.message('n3', { consensus: first });
+    expect([...machine.pending.keys()]).toEqual(['c2:1']);
   });
 
   test('answers a fetch with what follows, or not at all', () => {
@@ -150,6 +179,14 @@ describe('the leader', () => {
     machine.message('n2', vote(2, 5));
     machine.message('n3', vote(4));
     at(6_700, 'count:6');
+    expect(sends()).toEqual([]);
+  });
+
+  test('counts once, so votes after Phase Two are too late', () => {
+    const { machine, at, sends } = proposing();
+    at(6_700, 'count:6');
+    for (const number of [1, 2]) machine.message(`n${number}`, vote(number));
+    machine.turn();
     expect(sends()).toEqual([]);
   });
 

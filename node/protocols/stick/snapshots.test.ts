@@ -39,6 +39,7 @@ function server(consensuses: readonly Consensus[], confirmed: number) {
   let at: Position = { epoch: 0, slot: 0 };
   const sent: Json[] = [];
   const receivers: string[] = [];
+  const placed: (string | null)[] = [];
   const disk: { entries: readonly Json[] } = { entries: [] };
   const send = (to: string | readonly string[], message: Json) => {
     receivers.push(...[to].flat());
@@ -53,7 +54,7 @@ function server(consensuses: readonly Consensus[], confirmed: number) {
     send,
     sendBeforeDurable: send,
     sizeOf: () => 100,
-    place: () => undefined,
+    place: (id) => placed.push(id),
     persist: () => undefined,
     commit: (command, position) => {
       state = [...state, command?.id ?? null];
@@ -86,6 +87,7 @@ function server(consensuses: readonly Consensus[], confirmed: number) {
     disk,
     taken: () => sent.splice(0),
     receivers,
+    placed,
     rounds: () => machine.state.chain.consensuses.map(({ round }) => round),
     state: () => state,
   };
@@ -213,5 +215,16 @@ describe('a snapshot', () => {
     for (const id of ['n3', 'n1']) machine.catchUp.fetch(id, refTo(six[0] as Consensus));
     for (let round = 1; round <= 4; round++) machine.catchUp.tickTransfer();
     expect(receivers).toEqual(['n2', 'n2', 'n2', 'n3']);
+  });
+});
+
+describe('a restarted server', () => {
+  test('tells the lab only of the commands that are not decided yet', () => {
+    expect(server(six, 4).placed).toEqual(['c1:6', 'c1:5']);
+  });
+
+  test('commits a configuration before the commands of its consensus', () => {
+    const change = { id: 'lab1:1', op: { type: 'reconfigure', add: [], remove: ['n3'] } } as const;
+    expect(server(chainOf({ configuration: { members: ['n1', 'n2'], change } }), 1).state()).toEqual([null, 'c1:1']);
   });
 });

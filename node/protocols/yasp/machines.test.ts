@@ -133,6 +133,55 @@ describe('the safe variant', () => {
     expect([turn(), [...bench.timers], bench.rejected]).toEqual([[], [], ['c2:1 busy']]);
   });
 
+  test('leaves no timer behind when it stops', () => {
+    const { bench, machine } = safe({ dataSize: 10 });
+    expect([...bench.timers.keys()].toSorted()).toEqual(['quorum', 'round', 'tick']);
+    machine.timer('stop');
+    expect([...bench.timers]).toEqual([]);
+  });
+
+  test('proposes in the same turn when there is nothing to impose, and awaits a quorum for it', () => {
+    const { bench, machine, types } = safe();
+    machine.commands([command(1)]);
+    types();
+    machine.message('n2', gather(0));
+    expect(types()).toEqual(['n2 decide', 'n3 decide', 'n2 propose', 'n3 propose']);
+    expect(bench.timers.has('quorum')).toBe(true);
+  });
+
+  test('a new leader asks again for commits that it lacks', () => {
+    const { machine, types } = safe();
+    types();
+    machine.message('n2', gather(0, { committed: 2 }));
+    expect(types()).toEqual(['n2 fetch']);
+    machine.timer('tick');
+    expect(types()).toEqual(['n2 commit', 'n3 commit', 'n2 fetch']);
+  });
+
+  test('a follower learns from fetched values that their sender has more', () => {
+    const { machine, turn } = safe({}, ['n1', 'n2', 'n3'], 'n2');
+    const values = [{ slot: 1, epoch: 0, command: null }];
+    machine.message('n3', { type: 'fetched', round: 0, committed: 2, upTo: 1, values });
+    expect(turn()).toEqual(['n3 {"type":"fetch","from":2,"most":128}']);
+  });
+
+  test('a follower gives a silent transfer up after 20 ticks, and asks for values two ticks later', () => {
+    const { machine, types } = safe({}, ['n1', 'n2', 'n3'], 'n2');
+    machine.message('n3', { type: 'state', round: 0, committed: 5, id: 'n3.5.1', slot: 5, part: 0, text: '{' });
+    types();
+    const sent = Array.from({ length: 23 }, () => {
+      machine.timer('tick');
+      return types().join();
+    });
+    expect(sent.slice(19)).toEqual(['n3 fetchState', '', '', 'n3 fetch']);
+  });
+
+  test('a restarted node commits what it had accepted before a record, not what that record brings', () => {
+    const values = [{ slot: 1, epoch: 1, command: command(2) }];
+    const later: Entry = { type: 'accept', round: 1, committed: 1, values };
+    expect(safe({}, ['n1', 'n2', 'n3'], 'n3', [acceptance(1), later]).bench.committed).toEqual(['c1:1']);
+  });
+
   test('fills no new slots when the time of its round is over, and reports why it ends', () => {
     const timed = safe({}, ['n1']);
     timed.turn();
@@ -402,6 +451,25 @@ describe('the literal variant', () => {
     for (const seq of [0, 1]) for (const from of ['n2', 'n3']) machine.message(from, at(0, seq, 'ack', { part: 0 }));
     expect(turn().filter((line) => line.endsWith(' propose'))).toEqual(['n3 propose', 'n3 propose']);
     expect([machine.leading.seq, machine.leading.waitsFor]).toEqual([2, null]);
+  });
+
+  test('a leader asks for the next part of a history', () => {
+    const { bench, machine, turn } = literal();
+    turn();
+    machine.message('n3', at(0, 0, 'gather', { part: 0, parts: 2, history: [] }));
+    expect(bench.sent).toEqual(['n3 {"type":"read","part":1,"round":0,"seq":0}']);
+  });
+
+  test('a follower commits only what was imposed in the round that is decided', () => {
+    const { bench, machine } = literal({}, 'n3');
+    for (const round of [0, 1]) {
+      const history = [{ slot: round, command: command(round) }];
+      machine.message(`n${round + 1}`, at(round, 0, 'read', { part: 0 }));
+      machine.message(`n${round + 1}`, at(round, 0, 'impose', { part: 0, parts: 1, history }));
+      if (round === 0) machine.timer('follower');
+    }
+    machine.message('n2', at(1, 0, 'decide'));
+    expect(bench.committed).toEqual(['c1:1']);
   });
 
   test('a follower sends its history until impose arrives, and takes parts in order', () => {
