@@ -8,7 +8,7 @@ const NEW_VALUES_BYTES = 192 * 2 ** 20;
 
 /** By itself V8 lets the heap grow to four times what is alive before it collects. */
 export function keepHeapSmall(): void {
-  setFlagsFromString('--heap-growing-percent=60');
+  setFlagsFromString('--heap-growing-percent=40');
 }
 
 export function heapMemory(): Memory {

@@ -2,10 +2,9 @@
 // folder without one belongs to a run that did not end.
 
 import { createHash } from 'node:crypto';
-import { createReadStream, existsSync } from 'node:fs';
-import { readdir, stat, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { open, readdir, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { pipeline } from 'node:stream/promises';
 import { labVersion } from './environment.ts';
 import { damaged, EVENTS_FILE, readDocument, readRun, type RecordedRun } from './read-run.ts';
 
@@ -23,6 +22,8 @@ export const RUN_FILES = [
   'summary.csv',
 ] as const;
 
+const READ_BYTES = 256 * 1024;
+
 export type Manifest = {
   readonly version: 1;
   readonly lab: string;
@@ -39,11 +40,21 @@ export async function writeManifest(folder: string): Promise<void> {
   await writeFile(join(folder, MANIFEST), `${JSON.stringify(manifest, null, 2)}\n`);
 }
 
+/** Reads into one buffer: those of a stream pile up to tens of megabytes before they are collected. */
 export async function sealOf(path: string): Promise<Manifest['files'][string]> {
   const hash = createHash('sha256');
-  const stream = createReadStream(path);
-  await pipeline(stream, hash);
-  return { bytes: stream.bytesRead, sha256: hash.digest('hex') };
+  const buffer = Buffer.allocUnsafe(READ_BYTES);
+  const file = await open(path);
+  try {
+    for (let bytes = 0; ;) {
+      const { bytesRead } = await file.read(buffer);
+      if (bytesRead === 0) return { bytes, sha256: hash.digest('hex') };
+      hash.update(buffer.subarray(0, bytesRead));
+      bytes += bytesRead;
+    }
+  } finally {
+    await file.close();
+  }
 }
 
 /** Whether the lab of this run was killed, or could not write its results. */
