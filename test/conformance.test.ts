@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { AnyProtocol, Command, Env, Json, Machine, NodeId } from '../node/contract.ts';
 import { PROTOCOLS } from '../node/protocols.ts';
+import { raft } from '../node/protocols/raft.ts';
 import { stick } from '../node/protocols/stick.ts';
 import { toy } from '../node/protocols/toy.ts';
 import { PROTOCOL_NAMES } from '../node/registry.ts';
@@ -19,6 +20,8 @@ import { runTrial } from './trial.ts';
 
 for (const protocol of [...PROTOCOLS, toy]) conformance(protocol);
 for (const variant of sampleOf(0, ['ack', 'literal'])) conformance(stick, { variant });
+for (const options of sampleOf(0, [{ reads: 'index', membership: 'single' }, { reads: 'lease' }]))
+  conformance(raft, options);
 
 test('protocols are registered by their names; the toy is an example, not a product', () => {
   expect(PROTOCOLS.map(({ name }) => name)).toEqual(PROTOCOL_NAMES);
