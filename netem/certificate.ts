@@ -47,6 +47,8 @@ export type Certificate = {
   readonly verdict: CertificateRow['verdict'];
   /** The largest |median − configured| before the run, among the links between nodes. */
   readonly worstMs: number | null;
+  /** On several machines: how far their clocks may differ. One-way delays, and `worstMs`, are no finer than that. */
+  readonly clockBoundMs?: number;
   readonly rows: readonly CertificateRow[];
   readonly breaches: readonly Breach[];
 };

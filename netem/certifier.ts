@@ -9,7 +9,7 @@ import type { Link, LinkMatrix } from './link.ts';
 import { delaysOf, disorderOf, distributionOf, duplicateShare, lossesOf, medianSpreadMs } from './probe-statistics.ts';
 import type { Distribution } from './probe-statistics.ts';
 import type { LinkCounters } from './shaper.ts';
-import { toleranceOf } from './tolerance.ts';
+import { toleranceOf, UNSHAPED } from './tolerance.ts';
 import type { Range, Tolerance } from './tolerance.ts';
 
 export type CertifiedNetwork = {
@@ -30,10 +30,16 @@ export class Certifier {
   readonly #changes: Breach[] = [];
   readonly #errors: { readonly ms: number; readonly from: string; readonly to: string }[] = [];
   readonly #counters: Breach[] = [];
+  #clockBoundMs: number | null = null;
 
   constructor(network: CertifiedNetwork) {
     this.#network = network;
     this.#tolerance = toleranceOf(network.shaper, network.time);
+  }
+
+  /** To be called before any probe where senders and receivers have different clocks, which agree within this bound. */
+  clocks(boundMs: number): void {
+    this.#clockBoundMs = boundMs;
   }
 
   /** Adds all probes of a pair from before the run. */
@@ -100,7 +106,8 @@ export class Certifier {
     const shown = drafts.some(({ delayShown }) => delayShown);
     return {
       verdict: breaches.some(({ bars }) => bars === 'run') ? 'out' : shown ? 'ok' : 'unverified',
-      worstMs: medians.length === 0 ? null : Math.max(...medians),
+      worstMs: medians.length === 0 ? null : Math.max(...medians, this.#clockBoundMs ?? 0),
+      ...(this.#clockBoundMs === null ? {} : { clockBoundMs: this.#clockBoundMs }),
       rows,
       breaches,
     };
@@ -121,13 +128,14 @@ export class Certifier {
     if (draft.errorMs === null || errorsMs.length < FEWEST_SAMPLES) {
       report.delayUnverified(ms.length === 0 ? 'no probe arrived' : 'too few probes arrived');
     } else {
-      report.limits(draft.errorMs, this.#tolerance.run, 'run', medianSpreadMs(link, errorsMs.length));
+      const spreadMs = medianSpreadMs(link, errorsMs.length) + (this.#clockBoundMs ?? 0);
+      report.limits(draft.errorMs, this.#tolerance.run, 'run', spreadMs);
       if (link.delayMs >= this.#tolerance.leastMs)
-        report.limits(draft.errorMs, this.#tolerance.baseline, 'baseline', medianSpreadMs(link, errorsMs.length));
+        report.limits(draft.errorMs, this.#tolerance.baseline, 'baseline', spreadMs);
       else report.delayUnverified(`${shaper} does not keep less than ${this.#tolerance.leastMs} ms exactly`);
       report.spread(draft.errorMs.sd);
     }
-    report.losses(lossesOf(link, shaper, sent, ms.length));
+    if (shaper !== UNSHAPED) report.losses(lossesOf(link, shaper, sent, ms.length));
     if (link.reorderPct > 0 && (link.delayMs < 4 || link.jitterMs > link.delayMs / 4))
       report.unverified('reordered: what is sent ahead cannot be told from what is delayed');
     else report.share('reordered', ahead, ms.length, link.reorderPct / 100);
@@ -240,7 +248,7 @@ export class Certifier {
   #changesOf(from: string, to: string, errorMs: Distribution): readonly Breach[] {
     const link = this.#link(from, to);
     // Independent draws of jitter may lie far below and above.
-    const spreadMs = link.order === 'reorder' ? 4 * link.jitterMs : 0;
+    const spreadMs = (link.order === 'reorder' ? 4 * link.jitterMs : 0) + (this.#clockBoundMs ?? 0);
     return limitsOf(this.#tolerance.during).flatMap(([figure, [low, high]]): readonly Breach[] => {
       const got = errorMs[figure];
       // On a link with a rate, probes rightly queue behind the traffic of the protocol.

@@ -97,8 +97,14 @@ const SIM: Tolerance = {
   http: { run: { min: EXACT, p50: EXACT }, baseline: {} },
 };
 
+/** The name of the shaper that leaves the links between machines as they are. */
+export const UNSHAPED = 'none';
+/** A real network was not configured, so no delay of it is wrong. */
+const REAL: Tolerance = { ...SIM, run: {}, http: { run: {}, baseline: {} } };
+
 export function toleranceOf(shaper: string, time: 'real' | 'virtual'): Tolerance {
   if (shaper === 'sim') return SIM;
+  if (shaper === UNSHAPED) return REAL;
   if (shaper === 'tc') return time === 'virtual' ? TC_VIRTUAL : TC;
   return USERSPACE;
 }

@@ -72,6 +72,7 @@ export function judge(plan: Plan, registry: JudgeRegistry, older = false): Judge
         silentNodes: measured.silentNodes,
         ...(attribution === null ? {} : { attribution }),
         ...(certificate === undefined ? {} : { certificate }),
+        ...(measured.machines === undefined ? {} : { machines: measured.machines }),
         verdicts,
         ...(left.length === 0 ? {} : { notChecked: left.map(({ name }) => name) }),
         missed: missedThresholds(plan.thresholds, measured.metrics),

@@ -26,6 +26,7 @@ import type {
   AttributionSummary,
   ExpectedRow,
   Figure,
+  MachineRow,
   Outage,
   PhaseRow,
   RegionRow,
@@ -106,6 +107,8 @@ export type Plan = {
     readonly pids: number;
     readonly diskBytes?: number;
   };
+  /** With `--machines`: the machine of each node, and of each load generator. */
+  readonly machines?: { readonly nodes: { readonly [node: NodeId]: string }; readonly load: readonly string[] };
   readonly load: {
     readonly workload: string;
     readonly params: Json;
@@ -224,6 +227,25 @@ export type RunEvent =
    * writes are still there.
    */
   | { readonly type: 'read-back'; readonly nodes: readonly NodeId[] }
+  /** The first event of a run on several machines. clockBoundMs: how far the times of any two may differ. */
+  | {
+      readonly type: 'machines';
+      readonly machines: readonly (Machine & { readonly name: string; readonly clockBoundMs: number })[];
+      readonly clockBoundMs: number;
+    }
+  /**
+   * Once a second for each of them. busyPct: of all its processors, whatever runs there. offsetMs: how far its
+   * monotonic clock is ahead of the one that times the run, give or take boundMs.
+   */
+  | {
+      readonly type: 'machine';
+      readonly name: string;
+      readonly busyPct: number;
+      readonly offsetMs: number;
+      readonly boundMs: number;
+    }
+  /** An action is in force on one of them. */
+  | { readonly type: 'effect'; readonly name: string; readonly action: Action['type']; readonly plannedMs: number }
   /** A change of membership. The lab asks one node after the other under the same id, until one answers. */
   | { readonly type: 'submitted'; readonly command: Command<Reconfigure> }
   | { readonly type: 'answered'; readonly id: CommandId; readonly reply: Reply; readonly attempts: number }
@@ -357,8 +379,11 @@ export type Machine = {
   readonly loadAverage: readonly number[];
 };
 
-/** notice: why this is not the best shaper of the runner, and what would help. */
-export type ShaperChoice = { readonly shaper: string; readonly notice: string | null };
+/** oneWayMs: half the round trip from each to each, where links stay as they are. */
+export type Machines = { readonly names: readonly string[]; readonly oneWayMs?: readonly (readonly number[])[] };
+
+/** notice: why this is not the best shaper of the runner, and what would help. machines: where there are several. */
+export type ShaperChoice = { readonly shaper: string; readonly notice: string | null; readonly machines?: Machines };
 
 /** Carries out plans: in the simulator, or on real processes somewhere. */
 export interface Runner {
@@ -404,6 +429,8 @@ export type Summary = {
   readonly attribution?: AttributionSummary;
   /** Absent: the network was not measured. */
   readonly certificate?: Certificate;
+  /** Absent: the run was not spread over machines. */
+  readonly machines?: readonly MachineRow[];
   readonly verdicts: readonly Verdict[];
   /** The checks that were left out, because they need what nodes report. Absent: none. */
   readonly notChecked?: readonly string[];

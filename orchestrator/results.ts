@@ -203,3 +203,17 @@ export type Verdict = {
   /** The property is violated, but the protocol does not claim it. */
   readonly finding?: boolean;
 };
+
+/** One of the machines over which a run was spread. */
+export type MachineRow = {
+  readonly name: string;
+  /** Its nodes, and `load` if load generators ran there. */
+  readonly hosts: readonly string[];
+  readonly cpu: { readonly model: string; readonly cores: number };
+  /** Of all its processors, over the seconds of the measure window; null: it had none. */
+  readonly busyPct: { readonly mean: number; readonly max: number } | null;
+  /** How far its times may be off from those of the machine that times the run. */
+  readonly clockBoundMs: number;
+  /** The longest delay from the planned time of a fault to its effect there; null: none was recorded. */
+  readonly lateMs: number | null;
+};

@@ -1,6 +1,6 @@
 // Measures links with probe datagrams. They take the same links and the same socket as a protocol's frames, but never
-// reach a replica, so that a held node can measure too. Delays are one-way: the processes of a host share a monotonic
-// clock. The receiver keeps the samples until the lab fetches them.
+// reach a replica, so that a held node can measure too. Delays are one-way: times count from the run's time zero,
+// which all nodes share. The receiver keeps the samples until the lab fetches them.
 
 import type { ProbeOrder, ProbeReport, ProbeSample } from '../../netem/probe.ts';
 import type { NodeId } from '../contract.ts';
@@ -25,6 +25,8 @@ const MAX_ORDERS = 16;
 /** A full probe has zeros behind them. */
 const BODY_BYTES = 16;
 const MAX_DELAY_NS = 3_600_000_000_000n;
+/** Clocks of different machines drift apart, so a probe can seem to arrive before it left. The lab corrects that. */
+const MAX_SKEW_NS = 60_000_000_000n;
 const WARM_UP = 0;
 
 type Running = { readonly order: ProbeOrder; readonly startMs: number; sent: number; timer: NodeJS.Timeout | null };
@@ -125,7 +127,7 @@ export class Probes {
       counted.count++;
       this.#sent.set(key, counted);
     }
-    view.setBigUint64(8, monotonicNs());
+    view.setBigInt64(8, monotonicNs() - this.#parts.originNs());
     const [frame] = encodeFrames(header, this.#frame++ >>> 0, body, config.frameBytes, bytes);
     this.#frameBytes = (frame as Uint8Array).length;
     send(to, frame as Uint8Array);
@@ -135,9 +137,9 @@ export class Probes {
   #record({ from, chunk }: Part, arrivedNs: bigint): boolean {
     if (chunk.length < BODY_BYTES) return false;
     const view = new DataView(chunk.buffer, chunk.byteOffset, chunk.length);
-    const sentNs = view.getBigUint64(8);
-    const delayNs = arrivedNs - sentNs;
-    if (delayNs < 0n || delayNs > MAX_DELAY_NS) return false;
+    const sentNs = view.getBigInt64(8);
+    const delayNs = arrivedNs - this.#parts.originNs() - sentNs;
+    if (delayNs < -MAX_SKEW_NS || delayNs > MAX_DELAY_NS) return false;
     const batch = view.getUint32(0);
     const sequence = view.getUint32(4);
     if (sequence === WARM_UP) return true;
@@ -149,11 +151,7 @@ export class Probes {
     const key = `${from} ${batch}`;
     const kept = this.#received.get(key) ?? { from, batch, samples: [] };
     // Times are rounded down to whole microseconds.
-    kept.samples.push([
-      sequence,
-      Number((sentNs - this.#parts.originNs()) / 1_000n) / 1_000,
-      Number(delayNs / 1_000n) / 1_000,
-    ]);
+    kept.samples.push([sequence, Number(sentNs / 1_000n) / 1_000, Number(delayNs / 1_000n) / 1_000]);
     this.#received.set(key, kept);
     return true;
   }

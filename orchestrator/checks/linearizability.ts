@@ -10,6 +10,7 @@ import type { Check, Model, Verdict } from '../kinds.ts';
 import { answerIfDone, type Call } from './calls.ts';
 import { counted, operationInWords } from './complaints.ts';
 import { type Judged, type Partition, searchPartitions } from './partitions.ts';
+import { withSkewedClients } from './skew.ts';
 import { SpooledCalls } from './spooled-calls.ts';
 import { type Limits, type Search } from './wgl.ts';
 
@@ -99,11 +100,11 @@ export function linearizabilityWithin(limits: Limits): Check {
     summary: 'some order of the operations explains what every client was answered, key by key',
     claim: NAME.claim,
     reads: 'clients',
-    begin(_plan, model, swap) {
+    begin(plan, model, swap) {
       const open = new Map<CommandId, Invoked>();
       const calls = new SpooledCalls(({ op }) => model.partition(op), swap);
       let clientEvents = 0;
-      return {
+      return withSkewedClients(plan, {
         observe(event) {
           if (event.type === 'invoke')
             open.set(event.command.id, { op: event.command.op, from: clientEvents++, slot: null });
@@ -133,7 +134,7 @@ export function linearizabilityWithin(limits: Limits): Check {
           const maxSteps = limits.maxSteps * Math.max(1, Math.ceil(calls.length / CALLS_PER_BUDGET));
           return judgeCalls(calls.partitions(), model, { ...limits, maxSteps });
         },
-      };
+      });
     },
   };
 }

@@ -14,6 +14,7 @@ import type { GroupFigures } from '../report/experiment-summary.ts';
 import type { NodeImage } from '../runners/docker/image.ts';
 import type { DockerLeftOver } from '../runners/docker/left-over.ts';
 import type { ClusterStatus, FaultBegun, Healed, Submitted } from '../runners/live-cluster/control-protocol.ts';
+import type { SwarmChange } from '../runners/machines/swarm.ts';
 import type { Difference } from '../sinks/run-files/differences.ts';
 import type { Candidate, Chosen } from '../studies/advice/candidates.ts';
 import type { Measured } from '../studies/advice/confirmed.ts';
@@ -62,6 +63,8 @@ export type JsonDocuments = ProtocolDocuments & {
   /** The Docker image of the nodes. */
   readonly 'image build': NodeImage;
   readonly list: ListDocument;
+  readonly 'machines join': MachinesDocument;
+  readonly 'machines leave': MachinesDocument;
   readonly new: NewDocument;
   readonly plot: PlotDocument;
   readonly put: SubmittedDocument;
@@ -74,6 +77,9 @@ export type JsonDocuments = ProtocolDocuments & {
   readonly verify: VerifyDocument;
   readonly wan: WanDocument;
 };
+
+/** What became of each machine. */
+type MachinesDocument = { readonly machines: readonly SwarmChange[] };
 
 /** Why something was refused. */
 type Problem = {

@@ -18,6 +18,7 @@ import { addGate } from './gate/gate-flags.ts';
 import { addHunt } from './hunt/hunt-flags.ts';
 import { addImage } from './image/image-flags.ts';
 import { addList } from './list/list-flags.ts';
+import { addMachines } from './machines/machines-flags.ts';
 import { addNew } from './new/new-flags.ts';
 import { addPlot } from './plot/plot-flags.ts';
 import { addProtocol } from './protocol/protocol-flags.ts';
@@ -39,7 +40,7 @@ const GROUPS: { readonly [heading: string]: readonly AddCommand[] } = {
   'Look for errors': [addHunt, addExplore, addConform, addCheck],
   'Try a live cluster': [addCluster, addControls],
   'Read results': [addReport, addPlot, addTrace, addReplay, addVerify, addReceipt],
-  'Networks and machine': [addWan, addDoctor, addCalibrate, addImage, addUpAndDown, addClean],
+  'Networks and machine': [addWan, addDoctor, addCalibrate, addImage, addMachines, addUpAndDown, addClean],
   'Plug-ins and files': [addList, addNew, addSchema, addProtocol, addCompletion],
 };
 

@@ -105,6 +105,7 @@ const KEYS: { readonly [path: string]: string } = {
   phases:
     'parts of the measure window with figures of their own: { name: node lost, for: 10s, faults: [{ crash: n2 }] }',
   plots: 'what lab plot draws: { kind: cdf, where: { load.rate: 100/s } }; absent: every kind that fits',
+  machines: 'with --machines: the nodes of each, and load for its generators, as m1: [n1, n2]; absent: in turn',
   limits: 'of the container of each node (docker), so that nodes are comparable; absent: all processors, 1GiB, 256',
   'limits.cpus': 'processors, such as 0.5; null: all there are',
   'limits.memory': 'what needs more is ended',

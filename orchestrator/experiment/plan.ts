@@ -3,9 +3,10 @@
 // two runners differ only in runner, shaper, fsyncMs and cpu.
 
 import { sourceOf } from '../../netem/profiles.ts';
+import { UNSHAPED } from '../../netem/tolerance.ts';
 import { randomStream } from '../../node/kit/random.ts';
 import type { Registry } from '../builtins.ts';
-import type { Action, Plan } from '../kinds.ts';
+import type { Action, Machines, Plan } from '../kinds.ts';
 import { peakFactor } from '../load/arrivals.ts';
 import { usesAutocannon } from '../load/generators.ts';
 import type { Loop } from '../load/loop.ts';
@@ -18,6 +19,7 @@ import type { Environment } from './environment.ts';
 import type { Choice, Experiment, Settings, Variant } from './experiment.ts';
 import { scheduleOf } from './fault-schedule.ts';
 import { drawLeader, ELECTED } from './first-leader.ts';
+import { machinesOf, onMachines } from './machines.ts';
 import { windowsOf } from './phases.ts';
 import { predictionsFor } from './predictions.ts';
 import { resolveOptions, SIMULATED_FSYNC_MS } from './protocol-options.ts';
@@ -29,6 +31,7 @@ export type PlanRequest = {
   readonly supports: ReadonlySet<Action['type']>;
   /** Absent: the only one of the runner. */
   readonly shaper?: string;
+  readonly machines?: Machines;
   readonly time?: 'virtual';
   /** Absent: the seed of the experiment, or '1'. Repetition k > 1 runs under `${seed}.${k}`. */
   readonly seed?: string;
@@ -158,7 +161,11 @@ function namesOf(
 
 /** Only a kernel delays what programs of others send, unless the lab carries it. */
 function isShapedFor(system: Choice['system'], { runner, shaper }: PlanRequest): boolean {
-  return system === undefined || isCarried(system.client) || (runner !== 'local' && shaper !== 'userspace');
+  return (
+    system === undefined ||
+    isCarried(system.client) ||
+    (runner !== 'local' && shaper !== 'userspace' && shaper !== UNSHAPED)
+  );
 }
 
 function faultsOf(
@@ -232,6 +239,7 @@ function planOf(
     fsyncMs: simulated && settings.disk.fsync === 'real' ? SIMULATED_FSYNC_MS : settings.disk.fsync,
     ...(settings.disk.compactAfter === undefined ? {} : { compactAfterBytes: settings.disk.compactAfter }),
     ...limitsOf(settings),
+    ...machinesOf(environment, choice, load, request),
     ...evaluationOf(settings, simulated),
     load: system === undefined ? load : loadOfSystem(load),
     warmupMs: settings.run.warmup,
@@ -245,7 +253,7 @@ function planOf(
     warnings: [
       ...environment.remarks,
       ...warningsOfLimits(settings, request),
-      ...(isShapedFor(system, request) ? [] : [UNDELAYED]),
+      ...(isShapedFor(system, request) || shaper === UNSHAPED ? [] : [UNDELAYED]),
       ...warningsOfLoad(load, choice),
       ...resolved.warnings,
       ...warnings,
@@ -261,7 +269,7 @@ export function makePlans(experiment: Experiment, request: PlanRequest): Plan[] 
   const loops: readonly (Loop | null)[] = request.load === 'both' ? ['open', 'closed'] : [request.load ?? null];
   experiment.variants.forEach((variant, index) => {
     const environments = loops.map((loop) => ({
-      environment: environmentOf(withLoop(variant, loop), experiment.readFile),
+      environment: onMachines(environmentOf(withLoop(variant, loop), experiment.readFile), request.machines),
       loop: request.load === 'both' ? loop : null,
     }));
     const { settings, document } = variant;

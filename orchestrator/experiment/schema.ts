@@ -202,6 +202,7 @@ export const EXPERIMENT_SHAPE = {
       )
       .optional(),
   }).optional(),
+  machines: z.record(z.string(), z.array(z.string()).max(MAX_NODES + 1)).optional(),
   load: z.record(z.string(), z.unknown()).default({}),
   run: section({
     warmup: duration.pipe(longest).default(3_000),

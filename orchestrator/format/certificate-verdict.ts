@@ -9,6 +9,14 @@ const WORDS: { readonly [verdict in Certificate['verdict']]: string } = {
   unverified: 'not shown to be as configured',
 };
 
-export function certificateVerdict({ verdict, worstMs }: Pick<Certificate, 'verdict' | 'worstMs'>): string {
-  return `${WORDS[verdict]}${worstMs === null ? '' : `, medians off by ${formatMs(worstMs)} ms at most`}`;
+export function certificateVerdict({
+  verdict,
+  worstMs,
+  clockBoundMs,
+}: Pick<Certificate, 'verdict' | 'worstMs' | 'clockBoundMs'>): string {
+  return [
+    WORDS[verdict],
+    ...(worstMs === null ? [] : [`medians off by ${formatMs(worstMs)} ms at most`]),
+    ...(clockBoundMs === undefined ? [] : [`by clocks that agree within ${formatMs(clockBoundMs)} ms`]),
+  ].join(', ');
 }

@@ -14,13 +14,16 @@ export function usesAutocannon({ load, system }: Pick<Plan, 'load' | 'system'>):
   return load.ratePerSecond === null && system === undefined && load.path !== 'udp';
 }
 
+/** Whether one generator may be the limit. */
+export function isHighLoad({ ratePerSecond, clients, path }: Plan['load']): boolean {
+  return ratePerSecond === null
+    ? clients.reduce((sum, { count }) => sum + count, 0) > CONNECTIONS_OF_ONE
+    : ratePerSecond > RATE_OF_ONE[path ?? 'http'];
+}
+
 /** A second one helps only where it takes no core from a node. */
 export function generatorsFor(plan: Plan, cores: number): number {
-  const { generators, ratePerSecond, clients, path = 'http' } = plan.load;
+  if (plan.machines !== undefined) return plan.machines.load.length;
   if (usesAutocannon(plan)) return 1;
-  const isMuch =
-    ratePerSecond === null
-      ? clients.reduce((sum, { count }) => sum + count, 0) > CONNECTIONS_OF_ONE
-      : ratePerSecond > RATE_OF_ONE[path];
-  return generators ?? (isMuch && cores >= plan.nodes.length + 2 ? 2 : 1);
+  return plan.load.generators ?? (isHighLoad(plan.load) && cores >= plan.nodes.length + 2 ? 2 : 1);
 }

@@ -21,6 +21,7 @@ import { expectedOutageFigure, LeaderCrashes } from './elections/leader-crashes.
 import { Flushes } from './flushes.ts';
 import { Leaders } from './leaders.ts';
 import { LinkChanges } from './link-changes.ts';
+import { Machines } from './machines.ts';
 import { METRICS } from './names.ts';
 import { NetworkCertificate, certificateReasons } from './network-certificate.ts';
 import { idleFaults } from './outages/idle-faults.ts';
@@ -50,6 +51,7 @@ export class Measurement {
   readonly #linkChanges: LinkChanges;
   readonly #flushes: Flushes;
   readonly #certificate: NetworkCertificate;
+  readonly #machines: Machines;
   #clockErrorMs: number | null = null;
   #lastMs = 0;
 
@@ -64,6 +66,7 @@ export class Measurement {
     this.#costs = new Costs(plan);
     this.#flushes = new Flushes(plan);
     this.#certificate = new NetworkCertificate(plan);
+    this.#machines = new Machines(plan);
     this.#audit = new Audit(plan);
     this.#retries = new Retries(plan);
     this.#rounds = new Rounds(plan);
@@ -124,6 +127,12 @@ export class Measurement {
       case 'certificate':
       case 'counters':
         return this.#certificate.observe(event);
+      case 'machines':
+        this.#certificate.observe(event);
+        return this.#machines.observe(event);
+      case 'machine':
+      case 'effect':
+        return this.#machines.observe(event);
       case 'clock':
         this.#clockErrorMs = Math.max(this.#clockErrorMs ?? 0, Math.abs(event.errorMs));
     }
@@ -135,7 +144,7 @@ export class Measurement {
 
   finish(partial: boolean): Pick<
     Summary,
-    'metrics' | 'regions' | 'phases' | 'expected' | 'leader' | 'outages' | 'certificate' | 'invalid'
+    'metrics' | 'regions' | 'phases' | 'expected' | 'leader' | 'outages' | 'certificate' | 'machines' | 'invalid'
   > & {
     readonly silentNodes: readonly SilentNode[];
     readonly attribution: AttributionSummary | null;
@@ -169,10 +178,9 @@ export class Measurement {
     };
     const metrics: { readonly [name: string]: Figure } = {
       ...commands,
-      ...this.#commits.figures(),
+      ...this.#machines.limited({ ...this.#commits.figures(), ...outages.figures }),
       ...this.#costs.figures(this.#commits.inWindow()),
       ...this.#flushes.figures(),
-      ...outages.figures,
       'outage.expected': expectedOutageFigure(rows),
       ...optimumFigures(expected, plan),
       ...steadyFigures(compared, expected),
@@ -193,17 +201,26 @@ export class Measurement {
       ...(first === null ? {} : { leader: runLeaderOf({ plan, protocol: this.#protocol, facts }, first) }),
       outages: rows,
       silentNodes: this.#silentNodes.finish(this.#lastMs),
-      attribution: this.#attribution.finish(Math.min(Infinity, ...this.#faults.spans.map(({ beginMs }) => beginMs))),
+      attribution: this.#attributed(audited.commitP50Ms),
       ...(certificate === null ? {} : { certificate }),
       ...this.#reasons(audited, certificate, tooQuick, steady, partial),
     };
   }
 
-  #parts(window: Window): Pick<Summary, 'regions' | 'phases'> {
+  #attributed(commitP50Ms: number | null): AttributionSummary | null {
+    const untilMs = Math.min(Infinity, ...this.#faults.spans.map(({ beginMs }) => beginMs));
+    return this.#machines.resolves(commitP50Ms) ? this.#attribution.finish(untilMs) : null;
+  }
+
+  #parts(window: Window): Pick<Summary, 'regions' | 'phases' | 'machines'> {
     const { population, okMs } = this.#commands;
-    const regions = regionRows(this.#plan, population);
     const completed = this.#plan.phases?.filter(({ toMs }) => toMs <= window.toMs);
-    return completed === undefined ? { regions } : { regions, phases: phaseRows(completed, population, okMs.all) };
+    const machines = this.#machines.rows();
+    return {
+      regions: regionRows(this.#plan, population),
+      ...(completed === undefined ? {} : { phases: phaseRows(completed, population, okMs.all) }),
+      ...(machines === null ? {} : { machines }),
+    };
   }
 
   /** How calm leadership was, and whether everybody has caught up. */
@@ -244,6 +261,7 @@ export class Measurement {
         ...impossible,
         ...idle,
         ...this.#linkChanges.reasons(),
+        ...this.#machines.reasons(),
         ...noBaseline,
         ...busyReason([...network.busy, ...busy]),
         ...(locked === null ? [] : [locked]),

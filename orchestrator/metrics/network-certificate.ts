@@ -20,8 +20,9 @@ export class NetworkCertificate {
     });
   }
 
-  observe(event: LabEvent & { readonly type: 'certificate' | 'counters' }): void {
-    if (event.type === 'counters') this.#certifier.counted(event.links);
+  observe(event: LabEvent & { readonly type: 'certificate' | 'counters' | 'machines' }): void {
+    if (event.type === 'machines') this.#certifier.clocks(event.clockBoundMs);
+    else if (event.type === 'counters') this.#certifier.counted(event.links);
     else this.#certifier[event.phase](event);
   }
 

@@ -1,6 +1,6 @@
 // The flags and help of `lab clean`.
 
-import { type AddCommand, helpEnd, jsonFlag, repeatable } from '../shared/flags.ts';
+import { type AddCommand, helpEnd, jsonFlag, machinesFlag, repeatable } from '../shared/flags.ts';
 import type { CleanFlags } from './clean.ts';
 
 export const addClean: AddCommand = (program) => {
@@ -12,6 +12,7 @@ export const addClean: AddCommand = (program) => {
     .option('--older-than <age>', 'Age of results to remove, such as 7d or 12h')
     .option('--out <dir>', 'Folder of the results', 'results')
     .addOption(repeatable('--plugin <file>', 'Load what interrupted runs used from a module'))
+    .addOption(machinesFlag('Look also at these'))
     .option('--dry-run', 'Only print what would be removed', false)
     .addOption(jsonFlag())
     .addHelpText('after', helpEnd(['lab clean --dry-run', 'lab clean --results --older-than 7d']))

@@ -6,7 +6,8 @@ import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LabError } from '../../errors.ts';
-import { cleanDocker } from '../../runners/docker/left-over.ts';
+import { cleanDaemon, cleanDocker } from '../../runners/docker/left-over.ts';
+import { connectDaemons, onEach, readMachines } from '../../runners/machines/machine.ts';
 import { staleSocketFolders } from '../../runners/netns/sockets.ts';
 import { loadPlugins } from '../../runners/plugins/with-sinks.ts';
 import { completeInterrupted, hasLab, isInterrupted } from '../../runners/results/interrupted-run.ts';
@@ -22,6 +23,7 @@ export type CleanFlags = {
   readonly results: boolean;
   readonly olderThan?: string;
   readonly plugin: readonly string[];
+  readonly machines?: string;
   readonly dryRun: boolean;
   readonly json: boolean;
 };
@@ -38,6 +40,7 @@ export async function cleanUp(flags: CleanFlags): Promise<void> {
   const cleaned = [
     // Containers come first, because a process in a paused container cannot end.
     ...(await cleanDocker(flags.dryRun, (line) => toStderr(`${line}\n`))),
+    ...(await cleanMachines(flags)),
     ...(await cleanProcesses(flags.dryRun)),
     ...cleanClusters(flags.dryRun),
     ...staleSocketFolders().map((folder) => removed(folder, flags.dryRun)),
@@ -83,6 +86,22 @@ function ageOf({ results, olderThan }: CleanFlags): number | null {
   if (!('value' in read))
     throw new LabError('bad-command-line', `--older-than: ${read.problem}`, 'write it as 7d, or in h, m or s');
   return read.value;
+}
+
+/** Managers come last: a network of the swarm cannot be removed while a container of another machine is in it. */
+async function cleanMachines({ machines, dryRun }: CleanFlags): Promise<readonly Cleaned[]> {
+  const daemons = machines === undefined ? [] : await connectDaemons(readMachines(machines));
+  const manages = await onEach(daemons, async ({ engine }) => (await engine.swarm.membership())?.isManager === true);
+  const cleaned: Cleaned[][] = [];
+  for (const isManager of [false, true])
+    cleaned.push(
+      ...(await onEach(
+        daemons.filter((_, index) => manages[index] === isManager),
+        async ({ name, engine }) =>
+          (await cleanDaemon(engine, dryRun)).map((left) => ({ ...left, name: `${left.name} on ${name}` })),
+      )),
+    );
+  return cleaned.flat();
 }
 
 async function cleanProcesses(dryRun: boolean): Promise<readonly Cleaned[]> {

@@ -17,7 +17,10 @@ import {
   examineReceiveBuffer,
   examineTimers,
 } from './machine.ts';
+import { examineMachines } from './machines.ts';
 import { examineIproute, examineNamespaces, examineNetem, examineVirtualTime } from './namespaces.ts';
+
+export type DoctorFlags = { readonly out: string; readonly json: boolean; readonly machines?: string };
 
 type Look = {
   readonly name: string;
@@ -80,8 +83,8 @@ async function examine(out: string): Promise<readonly Examined[]> {
 }
 
 /** Returns the exit code: `machineLacks` when something is missing without which runs fail. */
-export async function showMachine({ out, json }: { readonly out: string; readonly json: boolean }): Promise<number> {
-  const examined = await examine(out);
+export async function showMachine({ out, json, machines }: DoctorFlags): Promise<number> {
+  const examined = await (machines === undefined ? examine(out) : examineMachines(machines));
   const wide = Math.max(...examined.map(({ name }) => name.length));
   if (json) printJson<'doctor'>({ examined });
   else {

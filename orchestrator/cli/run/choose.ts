@@ -3,6 +3,7 @@
 import { tc } from '../../../netem/shell/tc.ts';
 import { named, type Registry } from '../../builtins.ts';
 import { LabError } from '../../errors.ts';
+import type { PlanRequest } from '../../experiment/plan.ts';
 import type { Runner, Sink } from '../../kinds.ts';
 import { createRunners } from '../../runners/all.ts';
 import type { TcAccessName } from '../../runners/docker/tc-access.ts';
@@ -12,20 +13,25 @@ import { files } from '../../runners/sinks/files.ts';
 import { ATTACHED } from '../../systems/spec.ts';
 import { toStderr } from '../shared/terminal.ts';
 
+type Shaped = Pick<PlanRequest, 'shaper' | 'machines'>;
+
 export type RunnerFlags = {
   readonly on: string;
   readonly port?: number;
   readonly subnet?: string;
   readonly tcWay?: TcAccessName;
+  readonly machines?: string;
 };
 
-export function chosenRunners({ on, port, subnet, tcWay }: RunnerFlags, plugins: Plugins): readonly Runner[] {
-  const known = createRunners(port ?? null, plugins, { pool: subnet, tcAccess: tcWay });
+export function chosenRunners({ on, port, subnet, tcWay, machines }: RunnerFlags, plugins: Plugins): readonly Runner[] {
+  const known = createRunners(port ?? null, plugins, { pool: subnet, tcAccess: tcWay }, machines);
   const names = on.split(',').map((name) => name.trim());
   const chosen = names.map((name) => named(known, name, 'runner'));
   const twice = names.find((name, index) => names.indexOf(name) < index);
   if (twice !== undefined)
     throw new LabError('bad-command-line', `the runner ${twice} is given twice`, 'repeat a run with --repeat');
+  if (machines !== undefined && !names.includes('docker'))
+    throw new LabError('bad-command-line', `--machines is not for --on ${on}`, 'it is for containers: --on docker');
   return chosen;
 }
 
@@ -39,8 +45,8 @@ export async function chosenShapers(
   runners: readonly Runner[],
   asked: string,
   byKernel = false,
-): Promise<readonly { readonly shaper?: string }[]> {
-  const chosen: { readonly shaper?: string }[] = [];
+): Promise<readonly Shaped[]> {
+  const chosen: Shaped[] = [];
   for (const runner of runners) {
     const probe = await runner.probe();
     if (!probe.ok) throw new LabError('machine-lacks', `the runner ${runner.name} needs ${probe.missing}`, probe.hint);
@@ -50,7 +56,9 @@ export async function chosenShapers(
       throw new LabError(error.code, error.message, `${error.hint}; ${WITHOUT_DELAYS}`, error);
     });
     if (choice !== undefined && choice.notice !== null) toStderr(`${choice.notice}\n`);
-    chosen.push(choice === undefined ? {} : { shaper: choice.shaper });
+    chosen.push(
+      choice === undefined ? {} : { shaper: choice.shaper, ...(choice.machines && { machines: choice.machines }) },
+    );
   }
   return chosen;
 }

@@ -14,7 +14,7 @@ type Planned = { readonly on: readonly SearchOn[]; readonly plans: readonly (rea
 /** shapers: for each runner, in order. */
 export function planOn(
   runners: readonly Runner[],
-  shapers: readonly Pick<PlanRequest, 'shaper'>[],
+  shapers: readonly Pick<PlanRequest, 'shaper' | 'machines'>[],
   experiment: Experiment,
   search: Search | null,
   { seed, repeat, load }: PlanFlags,

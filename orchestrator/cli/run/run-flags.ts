@@ -3,7 +3,16 @@
 import { PROTOCOL_NAMES } from '../../../node/registry.ts';
 import { TC_ACCESSES } from '../../runners/docker/tc-access.ts';
 import { AUTO, SHAPERS } from '../../runners/run/shaper-choice.ts';
-import { type AddCommand, detailsFlag, helpEnd, jsonFlag, oneOf, repeatable, wholeNumber } from '../shared/flags.ts';
+import {
+  type AddCommand,
+  detailsFlag,
+  helpEnd,
+  jsonFlag,
+  machinesFlag,
+  oneOf,
+  repeatable,
+  wholeNumber,
+} from '../shared/flags.ts';
 import type { RunFlags } from './flag-types.ts';
 
 const [first = '', second = first] = PROTOCOL_NAMES;
@@ -55,12 +64,13 @@ export const addRun: AddCommand = (program, { stop, exit }) => {
       '--on <runners>',
       'One or more of sim, local, netns, docker (default: sim; systems: the most exact one that works here)',
     )
+    .addOption(machinesFlag('docker: spread the run over these').implies({ on: 'docker' }))
     .option('--attach', 'Measure a cluster that already runs, by the addresses in its system file', false)
     .option('--shaper <name>', `What delays messages on real networks: ${SHAPERS.join(', ')}`, oneOf(SHAPERS), AUTO)
     .option('--virtual-time', 'netns: run without noise, in a kernel with virtual time', false)
     .option(
       '--port <base>',
-      'local: port of the first node; the others follow (default: any free)',
+      'local, --shaper none: port of the first node; the others follow (default: any free; 7001)',
       wholeNumber(1, 65_535 - 64),
     )
     .option('--subnet <block>', 'docker: address pool for the networks (default: 198.18.0.0/15)')

@@ -31,6 +31,8 @@ export type RunSetting = {
   readonly environment: Environment;
   readonly stop: Stop;
   readonly json: boolean;
+  /** As --machines has them. */
+  readonly machines?: string | undefined;
   /** The experiment, where several run: progress names it, and is told only of long runs. */
   readonly partOf?: string;
 };
@@ -69,7 +71,7 @@ export async function runPlans(
 async function runPlan(
   plan: Plan,
   runner: Runner,
-  { results, registry, sinks, environment, stop }: RunSetting,
+  { results, registry, sinks, environment, stop, machines }: RunSetting,
   finished: Finished,
   progress: Report,
   swap: Swap,
@@ -77,7 +79,7 @@ async function runPlan(
   const folder = runFolder(results, plan);
   mkdirSync(folder);
   writeJson(join(folder, 'plan.json'), plan);
-  const software = await softwareOf(plan);
+  const software = await softwareOf(plan, machines);
   let measuredOn: Environment = software === null ? environment : { ...environment, software };
   const note = (facts: Partial<Environment>): void => {
     measuredOn = { ...measuredOn, ...facts };

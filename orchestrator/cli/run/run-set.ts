@@ -67,7 +67,7 @@ export async function runSet({ folder, names, plugins, given, stop }: Asked): Pr
   const leftOut = planned.flatMap((each) => each.leftOut);
   if (all.length === 0)
     throw new LabError('not-supported', `nothing of ${folder} can run: ${leftOut[0]?.because}`, 'see lab list');
-  await checkSystems(all);
+  await checkSystems(all, flags.machines);
   const results = createResultsFolder(flags.out, folder.replace(/\/+$/, '').replace(/^.*\//, ''));
   const setting = {
     registry,
@@ -75,6 +75,7 @@ export async function runSet({ folder, names, plugins, given, stop }: Asked): Pr
     environment: await readEnvironment(plugins.modules),
     stop,
     json: flags.json,
+    machines: flags.machines,
   };
   const columns = [...new Set([...all, ...leftOut].map((each) => ('label' in each ? each.label : each.protocol)))];
   const table = setTable(

@@ -62,10 +62,18 @@ export async function runExperiment(targets: readonly string[], given: RunFlags,
     flags,
   );
   // A program that is missing shows here, before anything runs.
-  await checkSystems(plans.flat());
+  await checkSystems(plans.flat(), flags.machines);
   const results = createResultsFolder(flags.out, experiment.name);
   const environment = await readEnvironment(plugins.modules);
-  const setting: RunSetting = { results, registry, sinks, environment, stop, json: flags.json };
+  const setting: RunSetting = {
+    results,
+    registry,
+    sinks,
+    environment,
+    stop,
+    json: flags.json,
+    machines: flags.machines,
+  };
   if (search !== null) {
     const run = async (some: readonly Plan[], runner: Runner) => (await runPlans(some, runner, setting)).summaries;
     return runSearch({ experiment, search, on, results, stop, json: flags.json, open: flags.open, run });

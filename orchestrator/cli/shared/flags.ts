@@ -56,3 +56,8 @@ export function helpEnd(examples: readonly string[], exitCodes: { readonly [code
     ...(codes.length === 0 ? [] : ['\nExit codes:', ...codes]),
   ].join('\n');
 }
+
+/** what: the first words of its help. */
+export function machinesFlag(what: string): Option {
+  return new Option('--machines <list>', `${what} Docker contexts or ssh hosts, such as m1,m2,me@m3`);
+}

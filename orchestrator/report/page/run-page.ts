@@ -19,6 +19,7 @@ import { curveSection, type CurveSection, curveSections } from './sections/curve
 import { figureTable, optimumTable, originDetails, predictionTable } from './sections/details.ts';
 import { faultCosts } from './sections/fault-costs.ts';
 import { headline, trustLine } from './sections/headline.ts';
+import { machinesSection } from './sections/machines.ts';
 import { networkSection } from './sections/network.ts';
 import { drawn, overTime, panels } from './sections/over-time.ts';
 import { overview } from './sections/overview.ts';
@@ -66,6 +67,7 @@ ${foldedLast([
     { title: 'Measured latency and optimum by region', about: ABOUT.optimum, folded: true },
     optimumTable(groups),
   ),
+  machinesSection(groups),
   networkSection(groups),
   passedChecks(groups),
   section({ title: 'Every figure', about: ABOUT.figures, folded: true }, figureTable(groups)),

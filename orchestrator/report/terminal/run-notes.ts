@@ -1,6 +1,7 @@
 // What nobody may miss below the table of `lab run`: violated claims, findings, why a run is invalid, missed
 // thresholds, warnings, nodes that take no part, and what the marks in the table mean.
 
+import { formatMs } from '../../format/figures.ts';
 import { groupsOf, type Group } from '../../format/groups.ts';
 import { counted, wrapped } from '../../format/text.ts';
 import { isViolation } from '../../judge.ts';
@@ -11,7 +12,12 @@ import { SHOWN_FIGURES } from './run-table.ts';
 /** explained: with what the marks in the table mean. */
 export function renderNotes(summaries: readonly Summary[], width: number, explained = true): string {
   const groups = groupsOf(summaries);
-  const lines = [...groups.flatMap(verdictLines), ...groups.flatMap(measurementLines), ...warningLines(groups)];
+  const lines = [
+    ...groups.flatMap(verdictLines),
+    ...groups.flatMap(measurementLines),
+    ...warningLines(groups),
+    ...machineLines(summaries),
+  ];
   return [...new Set([...lines, ...(explained ? legend(groups) : [])])].map((line) => wrapped(line, width)).join('\n');
 }
 
@@ -65,6 +71,22 @@ function warningLines(groups: readonly Group[]): readonly string[] {
   return [...labels].map(
     ([warning, of]) => `warning  ${of.size === all.size && all.size > 1 ? '' : `${[...of].join(', ')}: `}${warning}`,
   );
+}
+
+/** One line for all runs, with the worst of each figure. */
+function machineLines(summaries: readonly Summary[]): readonly string[] {
+  const rows = summaries.flatMap(({ machines }) => machines ?? []);
+  if (rows.length === 0) return [];
+  const places = [...new Set(rows.map(({ name }) => name))].map((name) => {
+    const own = rows.filter((row) => row.name === name);
+    const busy = own.flatMap(({ busyPct }) => busyPct?.mean ?? []);
+    const hosts = [...new Set(own.flatMap(({ hosts }) => hosts))].join(' ');
+    return `${name} (${hosts}${busy.length === 0 ? '' : `, ${Math.round(Math.max(...busy))} % busy`})`;
+  });
+  const boundMs = Math.max(...summaries.map(({ certificate }) => certificate?.clockBoundMs ?? 0));
+  const late = rows.flatMap(({ lateMs }) => lateMs ?? []);
+  const faults = late.length === 0 ? '' : `; faults took effect within ${formatMs(Math.max(...late))} ms`;
+  return [`machines ${places.join(', ')}; clocks agree within ${formatMs(boundMs)} ms${faults}`];
 }
 
 function legend(groups: readonly Group[]): readonly string[] {

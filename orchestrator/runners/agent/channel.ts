@@ -59,7 +59,7 @@ export class Channel {
     question: Calls[Name][0],
     onNote?: (note: Note) => void,
   ): Promise<Calls[Name][1]> {
-    return (await this.#answer(this.#request(name).end(JSON.stringify(question)), onNote)) as Calls[Name][1];
+    return this.#answer(this.#request(name).end(JSON.stringify(question)), onNote);
   }
 
   /** The agent unpacks into this folder the archive that `write` writes. */

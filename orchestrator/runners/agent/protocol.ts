@@ -6,6 +6,7 @@ import type { LabEvent, Machine, Plan, ShaperChoice, StartPhase } from '../../ki
 import type { DockerChoice } from '../docker/near-daemon.ts';
 import type { TcAccessName } from '../docker/tc-access.ts';
 import type { ClusterStatus, FaultBegun, Healed, Submitted } from '../live-cluster/control-protocol.ts';
+import type { MachineCalls, MachineNote, OpenedPart, PartCalls, PartOrder } from '../machines/protocol.ts';
 
 /** The volume of the agent. */
 export const VOLUME = '/lab-agent';
@@ -32,7 +33,8 @@ export type Note =
   | { readonly type: 'reached'; readonly phase: StartPhase }
   | { readonly type: 'began'; readonly agoMs: number }
   | { readonly type: 'live'; readonly event: LabEvent }
-  | { readonly type: 'said'; readonly line: string };
+  | { readonly type: 'said'; readonly line: string }
+  | { readonly type: 'machine'; readonly note: MachineNote };
 
 /** The question and the answer of each call. */
 export type Calls = {
@@ -49,6 +51,11 @@ export type Calls = {
   submit: [{ readonly op: KeyOperation; readonly at: NodeId | null }, Submitted];
   fault: [{ readonly words: readonly string[]; readonly planned: Plan['schedule'] }, FaultBegun];
   heal: [null, Healed];
+  /** Tells what happens on its machine, as one of several, from the phase `placed` on and until it is called again. */
+  listen: [null, void];
+  machine: [{ readonly name: keyof MachineCalls; readonly question: unknown }, unknown];
+  openPart: [Job & PartOrder, OpenedPart];
+  part: [{ readonly name: keyof PartCalls; readonly question: unknown }, unknown];
 };
 
 /** One line of a response. */

@@ -35,7 +35,7 @@ export class AgentRunner {
   }
 
   async chooseShaper(asked: string): Promise<ShaperChoice> {
-    const { tcAccess, ...choice } = await (await this.#living()).channel.call('chooseShaper', asked);
+    const { tcAccess, ...choice } = await (await this.living()).channel.call('chooseShaper', asked);
     const links = choice.shaper === tc.name ? `by tc (${tcAccess})` : 'in user space';
     tellProgress(`through an agent beside the daemon at ${this.#reached.engine.url}, links ${links}`);
     return choice;
@@ -50,11 +50,11 @@ export class AgentRunner {
   }
 
   /** Returns an agent that has all that the plan needs. */
-  async prepare(plan: Plan, say: (line: string) => void): Promise<Agent & { readonly job: Job }> {
+  async prepare(plan: Plan, say: (line: string) => void, hasMembers = true): Promise<Agent & { readonly job: Job }> {
     const { system } = plan;
     const needed = neededFiles(this.#plugins, system);
-    if (system !== undefined) await findSystemImage(this.#reached.engine, system, plan.options);
-    const agent = await this.#living();
+    if (system !== undefined && hasMembers) await findSystemImage(this.#reached.engine, system, plan.options);
+    const agent = await this.living();
     const files = needed.filter((file) => !this.#sent.has(file));
     if (files.length > 0) {
       say(`sending ${files.length === 1 ? '1 file' : `${files.length} files`} to the agent`);
@@ -66,7 +66,7 @@ export class AgentRunner {
   }
 
   /** A long check between two runs keeps this process from answering, and its agent then ends. */
-  async #living(): Promise<Agent> {
+  async living(): Promise<Agent> {
     await this.#agent?.channel.call('ping', null).catch(() => {
       this.#agent = null;
       this.#sent.clear();

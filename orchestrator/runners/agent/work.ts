@@ -11,8 +11,11 @@ import { findEndpoint } from '../docker/endpoint.ts';
 import { connectDocker, type Engine } from '../docker/engine.ts';
 import { NearDaemon } from '../docker/near-daemon.ts';
 import { LiveCluster } from '../live-cluster/live-cluster.ts';
+import { MachineWork } from '../machines/machine-work.ts';
+import { Part } from '../machines/part.ts';
 import { readMachine } from '../results/environment.ts';
 import { LineFile } from '../run/event-file.ts';
+import { asLabError } from '../run/stage.ts';
 import { type Calls, EVENTS, type Greeting, type Job, type Note, SENT, VOLUME } from './protocol.ts';
 
 export const RUN_FOLDER = `${VOLUME}/run`;
@@ -26,7 +29,9 @@ export type Handlers = {
 export class AgentWork implements Handlers {
   readonly #name: string;
   readonly #stop = { requested: false };
-  #greeted: { readonly engine: Engine; readonly daemon: NearDaemon } | null = null;
+  #greeted: { readonly engine: Engine; readonly daemon: NearDaemon; readonly machine: MachineWork } | null = null;
+  #listener: { readonly tell: Tell; readonly end: () => void } | null = null;
+  #part: Part | null = null;
   #held: LiveCluster | null = null;
 
   /** name: that of the agent's container. */
@@ -46,7 +51,9 @@ export class AgentWork implements Handlers {
     } catch {
       return null;
     }
-    this.#greeted = { engine, daemon: new NearDaemon(() => Promise.resolve({ engine, image }), choice) };
+    const daemon = new NearDaemon(() => Promise.resolve({ engine, image }), choice);
+    const machine = new MachineWork(daemon, (note) => this.#listener?.tell({ type: 'machine', note }));
+    this.#greeted = { engine, daemon, machine };
     return { machine: readMachine(), mounts };
   }
 
@@ -102,6 +109,38 @@ export class AgentWork implements Handlers {
   readonly submit: Handlers['submit'] = ({ op, at }) => this.#cluster.submit(op, at);
   readonly fault: Handlers['fault'] = ({ words, planned }) => this.#cluster.fault(words, planned);
   readonly heal: Handlers['heal'] = () => this.#cluster.heal();
+
+  listen(_question: null, tell: Tell): Promise<void> {
+    this.#listener?.end();
+    tell({ type: 'reached', phase: 'placed' });
+    return new Promise((end) => {
+      this.#listener = { tell, end };
+    });
+  }
+
+  readonly machine: Handlers['machine'] = ({ name, question }) => this.#docker.machine[name](question as never);
+
+  async openPart(job: Calls['openPart'][0]): Promise<Calls['openPart'][1]> {
+    const { daemon, machine } = this.#docker;
+    this.#part = await Part.open(await daemon.docker(), {
+      ...job,
+      plugins: prepare(job),
+      folder: join(RUN_FOLDER, 'work'),
+      offsetMs: () => machine.offsetMs,
+      tell: (note) => this.#listener?.tell({ type: 'machine', note }),
+      live: (event) => this.#listener?.tell({ type: 'live', event }),
+    });
+    return this.#part.opened;
+  }
+
+  async part({ name, question }: Calls['part'][0]): Promise<unknown> {
+    assert(this.#part !== null, 'the agent holds no part of a run');
+    try {
+      return await this.#part[name](question as never);
+    } catch (error) {
+      throw asLabError(error);
+    }
+  }
 
   get #docker() {
     assert(this.#greeted !== null, 'the agent was not greeted');

@@ -7,7 +7,7 @@ import type { Command, KeyOperation, NodeId, Reconfigure, Status } from '../../.
 import type { DiskChange, DiskKept } from '../../../node/disk-fault.ts';
 import type { Reply } from '../../../node/ports.ts';
 import type { LabError } from '../../errors.ts';
-import type { ClientEvent, LimitChange, Plan, RunEvent } from '../../kinds.ts';
+import type { ClientEvent, LimitChange, RunEvent } from '../../kinds.ts';
 import type { Child } from '../processes/children.ts';
 
 /** What every cluster needs when it opens. */
@@ -103,10 +103,3 @@ export interface Cluster {
   /** Ends every node; no process is left. */
   close(): Promise<void>;
 }
-
-/** How a runner makes the cluster of one run. */
-export type ClusterSource = {
-  /** Absolute paths of the modules that the nodes and the load process load. */
-  readonly plugins: readonly string[];
-  readonly open: (plan: Plan, setup: ClusterSetup) => Promise<Cluster>;
-};

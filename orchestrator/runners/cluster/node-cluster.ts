@@ -48,6 +48,8 @@ export type NodeLocation = {
 /** Starts the nodes of a run, and knows what is particular to where they run. */
 export type Backend = {
   readonly nodes: readonly NodeLocation[];
+  /** The nodes on other machines. */
+  readonly others?: readonly Pick<NodeLocation, 'id' | 'address'>[];
   /** Starts a life of the node with this configuration file. onLine gets each line of its stdout. */
   launch(node: NodeId, configFile: string, onLine: (line: string) => void): Child;
   /** Signs the frames between nodes; null: they do not leave the machine's loopback device. */
@@ -398,12 +400,13 @@ export class NodeCluster implements Cluster {
     const spec = plan.nodes.find(({ id }) => id === state.id);
     assert(spec !== undefined, `${state.id} is no node of this plan`);
     const { address, path } = state.location;
+    const { nodes, others = [] } = this.#backend;
     return {
       seat: { ...replicaConfigOf(plan, state.id), life: state.life },
       protocol: plan.protocol,
       plugins: nodeModules(this.#setup.plugins),
       seed: plan.seed,
-      sockets: Object.fromEntries([...this.#nodes.values()].map(({ id, location: { address } }) => [id, address])),
+      sockets: Object.fromEntries([...nodes, ...others].map(({ id, address }) => [id, address])),
       http: { ...address, ...(path === undefined ? {} : { path }) },
       token: this.#setup.token,
       secret: this.#backend.secret,

@@ -4,12 +4,18 @@
 import { PassThrough } from 'node:stream';
 import { LabError } from '../../errors.ts';
 import { splitLines } from '../lines.ts';
-import type { Child, Exit } from '../processes/children.ts';
+import { type Child, type Exit, signalGroup } from '../processes/children.ts';
 import type { Engine } from './engine.ts';
 import type { ContainerLife } from './specs.ts';
 import type { Heard } from './streams.ts';
 
-export type ChildContainer = { readonly id: string; readonly name: string; readonly memoryBytes: number };
+export type ChildContainer = {
+  readonly id: string;
+  readonly name: string;
+  readonly memoryBytes: number;
+  /** This process may signal those of the container, which is much quicker than asking the daemon. */
+  readonly isInReach?: boolean | undefined;
+};
 export type ChildPorts = {
   /** Gets each line of its stdout. */
   readonly onLine?: ((line: string) => void) | undefined;
@@ -55,7 +61,7 @@ function openOutput({ onLine, onOutput }: Pick<ChildPorts, 'onLine' | 'onOutput'
 /** Starts the container at once. */
 export function startContainer(
   engine: Engine,
-  { id, name, memoryBytes }: ChildContainer,
+  { id, name, memoryBytes, isInReach }: ChildContainer,
   { onLine, onOutput, began, ended, failed }: ChildPorts,
 ): Child {
   const { heard, explain, lastError } = openOutput({ onLine, onOutput });
@@ -105,11 +111,16 @@ export function startContainer(
       return exit;
     },
     lastError,
-    signal: (signal) =>
-      then(() =>
-        signal === 'SIGSTOP' ? engine.pause(id) : signal === 'SIGCONT' ? engine.unpause(id) : engine.kill(id, signal),
-      ),
+    signal: (signal) => {
+      if (isInReach !== true) then(() => signalByDaemon(engine, id, signal));
+      else if (pid > 0 && exit === null) signalGroup(pid, signal);
+      else then((life) => life.pid > 0 && signalGroup(life.pid, signal));
+    },
     writeLine: (line) => then((life) => life.write(`${line}\n`)),
     closeInput: () => then((life) => life.closeInput()),
   };
+}
+
+function signalByDaemon(engine: Engine, id: string, signal: NodeJS.Signals): Promise<void> {
+  return signal === 'SIGSTOP' ? engine.pause(id) : signal === 'SIGCONT' ? engine.unpause(id) : engine.kill(id, signal);
 }

@@ -27,7 +27,7 @@ export function containerOptions(spec: ContainerSpec): object {
     User: user,
     Labels: { ...labels },
     ...ATTACHED,
-    ...(joined ? {} : { Hostname: name }),
+    ...(joined || network === 'host' ? {} : { Hostname: name }),
     ...(connected
       ? {
           NetworkingConfig: {
@@ -69,7 +69,7 @@ export function agentOptions(spec: AgentSpec): object {
       ...(entersNetworks ? { PidMode: 'host' } : {}),
       CapDrop: ['ALL'],
       // It gives files to the user of the nodes, and reads theirs.
-      CapAdd: ['CHOWN', 'DAC_OVERRIDE', ...(entersNetworks ? ['SYS_ADMIN', 'SYS_PTRACE', 'NET_ADMIN'] : [])],
+      CapAdd: ['CHOWN', 'DAC_OVERRIDE', ...(entersNetworks ? ['SYS_ADMIN', 'SYS_PTRACE', 'NET_ADMIN', 'KILL'] : [])],
       // SELinux would keep it from the socket.
       SecurityOpt: ['no-new-privileges', 'label=disable'],
       ReadonlyRootfs: true,

@@ -15,11 +15,13 @@ export type Context = { readonly archive: () => Promise<Buffer>; readonly hash: 
 
 /** The programs that run in the image, and the module that a process loads before its plug-ins. */
 const COMPOSE = 'node/host/compose.ts';
+export const BEACON_PROGRAM = 'orchestrator/runners/machines/beacon.ts';
 const PROGRAMS = [
   'node/host/main.ts',
   COMPOSE,
   'orchestrator/runners/load/main.ts',
   'orchestrator/runners/systems/observer.ts',
+  BEACON_PROGRAM,
 ];
 const ENTRIES = [...PROGRAMS, OWN_NAME_MODULE];
 export const AGENT_PROGRAM = 'orchestrator/runners/agent/main.ts';

@@ -1,5 +1,5 @@
-// The Docker daemon as the lab needs it. dockerode and its types stay in this file and in image-store.ts. Every call
-// has a time limit, and whatever fails is a LabError with a remedy.
+// The Docker daemon as the lab needs it. dockerode and its types stay in this file, image-store.ts and swarm.ts. Every
+// call has a time limit, and whatever fails is a LabError with a remedy.
 
 import { statSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
@@ -18,6 +18,7 @@ import { DaemonPresence } from './presence.ts';
 import type { AgentSpec, ContainerLife, ContainerSpec, Labels, Limits, NetworkSpec, VolumeSpec } from './specs.ts';
 import { openTunnel, socketRefusal } from './ssh-tunnel.ts';
 import { drain, type Heard, type OpenedCommand } from './streams.ts';
+import { Swarm } from './swarm.ts';
 
 /** Containers that start together wait for each other, several seconds each on a slow machine. */
 const START_WITHIN_MS = 120_000;
@@ -29,7 +30,7 @@ const NOT_PAUSED = /is not (paused|running)/;
 const NOT_FROZEN = /unable to freeze/;
 const PAUSE_ATTEMPTS = 5;
 const OLDEST_API = 1.41;
-/** state: of a container, such as 'created' or 'running'. */
+/** state: of a container, such as 'created' or 'running'; of a network, 'local' or 'swarm'. */
 export type Labelled = { readonly id: string; readonly name: string; readonly labels: Labels; readonly state?: string };
 /** Says under which path the daemon finds what a container is to mount. */
 type HostPath = (path: string) => string;
@@ -82,6 +83,7 @@ export class Engine {
   readonly url: string;
   readonly endpoint: Endpoint;
   readonly images: ImageStore;
+  readonly swarm: Swarm;
   readonly #docker: Docker;
   readonly #hostPath: HostPath;
   readonly #presence = new DaemonPresence(() =>
@@ -98,6 +100,7 @@ export class Engine {
     this.endpoint = endpoint;
     this.url = endpoint.url;
     this.images = new ImageStore(docker, this.url, () => this.checkVersion());
+    this.swarm = new Swarm(docker, this.url);
   }
 
   async checkVersion(): Promise<void> {
@@ -152,19 +155,20 @@ export class Engine {
    * Makes a network whose containers reach nothing but each other. An internal network leads nowhere else, but this
    * machine would have an address in it, and through that the containers would reach all servers of the machine.
    */
-  async createNetwork({ name, subnet, gateway, mtu, labels }: NetworkSpec): Promise<void> {
+  async createNetwork({ name, subnet, gateway, mtu, labels, overlay }: NetworkSpec): Promise<void> {
+    const addresses = { Subnet: subnet, Gateway: gateway, ...(overlay && { IPRange: overlay.reserved }) };
     await this.#call(`creating the network ${name} with ${subnet}`, (abortSignal) =>
       this.#docker.createNetwork({
         Name: name,
-        Driver: 'bridge',
+        ...(overlay ? { Driver: 'overlay', Attachable: true } : { Driver: 'bridge' }),
         Internal: true,
         Options: {
-          'com.docker.network.bridge.inhibit_ipv4': 'true',
+          ...(overlay ? {} : { 'com.docker.network.bridge.inhibit_ipv4': 'true' }),
           'com.docker.network.driver.mtu': String(mtu),
         },
         CheckDuplicate: true,
         Labels: { ...labels },
-        IPAM: { Driver: 'default', Config: [{ Subnet: subnet, Gateway: gateway }] },
+        IPAM: { Driver: 'default', Config: [addresses] },
         abortSignal,
       }),
     );
@@ -357,7 +361,12 @@ export class Engine {
         state: State,
       })),
       volumes: volumes.map(({ Name, Labels }) => ({ id: Name, name: Name, labels: Labels ?? {} })),
-      networks: networks.map(({ Id, Name, Labels }) => ({ id: Id, name: Name, labels: Labels ?? {} })),
+      networks: networks.map(({ Id, Name, Labels, Scope }) => ({
+        id: Id,
+        name: Name,
+        labels: Labels ?? {},
+        state: Scope,
+      })),
     };
   }
 

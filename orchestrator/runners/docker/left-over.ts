@@ -53,7 +53,7 @@ export async function removeAgent(engine: Engine, agent: string): Promise<void> 
   await engine.removeContainer(agent);
 }
 
-async function cleanDaemon(engine: Engine, dryRun: boolean): Promise<readonly DockerLeftOver[]> {
+export async function cleanDaemon(engine: Engine, dryRun: boolean): Promise<readonly DockerLeftOver[]> {
   const { containers, volumes, networks } = await engine.labelled(OWNER_LABEL);
   const runs = (agent: string) => containers.some(({ name, state }) => name === agent && state === 'running');
   const isLeft = ({ name, state, labels: { [OWNER_LABEL]: owner = '' } }: Labelled) => {
@@ -61,10 +61,12 @@ async function cleanDaemon(engine: Engine, dryRun: boolean): Promise<readonly Do
     if (AGENT_NAME.test(name) && state !== 'created') return !runs(name);
     return AGENT_NAME.test(owner) ? !runs(owner) : isGone(owner);
   };
+  // Only a manager can remove a network of its swarm, and the agent that owns it runs beside one.
+  const isManager = networks.some(({ state }) => state === 'swarm') && (await engine.swarm.membership())?.isManager;
   const left = {
     containers: containers.filter(isLeft),
     volumes: volumes.filter(isLeft),
-    networks: networks.filter(isLeft),
+    networks: networks.filter((network) => isLeft(network) && (network.state !== 'swarm' || isManager === true)),
   };
   const images = await earlierImages(engine);
   if (!dryRun) {

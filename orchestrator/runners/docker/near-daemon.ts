@@ -8,7 +8,7 @@ import type { Plan, Runner } from '../../kinds.ts';
 import type { Cluster, ClusterSetup } from '../cluster/cluster.ts';
 import { createRealtimeRunner } from '../run/realtime-runner.ts';
 import type { TrialSite } from '../run/shaper-choice.ts';
-import { type Docker, LIMITS, openCluster } from './cluster.ts';
+import { type Docker, LIMITS, openContainers } from './cluster.ts';
 import { labelsOf } from './owner.ts';
 import { containerUser } from './shared-files.ts';
 import { type Block, readPool } from './subnets.ts';
@@ -25,14 +25,14 @@ export type DockerChoice = { readonly pool?: string | undefined; readonly tcAcce
 export type Reached = Pick<Docker, 'engine' | 'image'>;
 
 export class NearDaemon {
+  readonly pool: Block;
   readonly #reach: () => Promise<Reached>;
-  readonly #pool: Block;
   readonly #tcAccesses: readonly TcAccessName[];
   #found: Docker | null = null;
 
   constructor(reach: () => Promise<Reached>, { pool = DEFAULT_POOL, tcAccess }: DockerChoice) {
     this.#reach = reach;
-    this.#pool = readPool(pool);
+    this.pool = readPool(pool);
     this.#tcAccesses = tcAccess === undefined ? TC_ACCESSES : [tcAccess];
   }
 
@@ -61,9 +61,13 @@ export class NearDaemon {
   }
 
   async open(plan: Plan, setup: ClusterSetup, guest: Pick<Docker, 'guest'> = {}): Promise<Cluster> {
+    return (await openContainers({ ...(await this.docker()), ...guest }, this.pool, plan, setup)).cluster;
+  }
+
+  async docker(): Promise<Docker> {
     if (this.#found === null) await (await this.#openTrial()).close();
     assert(this.#found !== null, 'the daemon was not looked at');
-    return openCluster({ ...this.#found, ...guest }, this.#pool, plan, setup);
+    return this.#found;
   }
 
   async #openTrial(): Promise<TrialSite> {

@@ -9,17 +9,18 @@ import { recordProcess } from '../state/process-records.ts';
 import { startContainer } from './container-child.ts';
 import type { Engine } from './engine.ts';
 import type { Limits } from './specs.ts';
-import { addAddresses, type Entrance, findDevice, isolated, kernelOf, type TcAccess } from './tc-access.ts';
+import { configure, type Entrance, findDevice, isolated, kernelOf, type TcAccess } from './tc-access.ts';
 
 export type NodeContainerSpec = {
   /** The network of the run. */
   readonly network: string;
   readonly container: { readonly id: string; readonly name: string; readonly limits: Limits };
+  readonly isInReach: boolean;
   readonly place: Pick<KernelSite, 'device' | 'sources' | 'addresses'>;
   /** Part of its command line, by which its process is recognized. */
   readonly configFile: string;
-  /** Addresses beside the one that Docker gives, as ADDRESS/BITS. */
-  readonly moreAddresses: readonly string[];
+  /** Lines for `ip -batch` that complete a new network device, which Docker gives only one address. */
+  readonly completes: (device: string) => readonly string[];
   /** null: the kernel does not shape its links. */
   readonly tcAccess: TcAccess | null;
   /** Fills the volume of its log, or frees it again; null: it has no volume of its own. */
@@ -61,11 +62,11 @@ export class NodeContainer {
 
   /** Begins a life. onLine gets each line of its stdout. */
   start(onLine?: (line: string) => void): Child {
-    const { container, configFile, place, tcAccess, failed } = this.#spec;
+    const { container, configFile, place, tcAccess, failed, isInReach } = this.#spec;
     const gone = new AbortController();
     const entered = Promise.withResolvers<Entrance>();
     const entering = entered.promise.then(async (entrance) => {
-      await addAddresses(entrance, place.device, this.#spec.moreAddresses);
+      await configure(entrance, this.#spec.completes(place.device));
       return entrance;
     });
     this.#entering = entering;
@@ -73,7 +74,7 @@ export class NodeContainer {
     this.#shapes(place.device);
     return startContainer(
       this.#engine,
-      { id: container.id, name: container.name, memoryBytes: container.limits.memoryBytes },
+      { id: container.id, name: container.name, memoryBytes: container.limits.memoryBytes, isInReach },
       {
         ...(onLine === undefined ? {} : { onLine }),
         failed,
@@ -131,6 +132,7 @@ export class NodeContainer {
         `${name} has no network device with ${address} after it was connected again`,
         'docker network inspect shows who has it',
       );
+    await configure(inside, this.#spec.completes(device));
     this.#shapes(device);
     return () => isolated(inside, false);
   }

@@ -1,13 +1,13 @@
 // Connects to the user's Docker daemon, and makes sure that it has the image of the nodes.
 
-import { isRemote } from './endpoint.ts';
+import { type Endpoint, isRemote } from './endpoint.ts';
 import { connectDocker, type Engine } from './engine.ts';
 import { ensureNodeImage } from './image.ts';
 import type { Reached } from './near-daemon.ts';
 import { tellProgress } from './progress.ts';
 
-export async function reachDocker(): Promise<Reached> {
-  const engine = await connectDocker();
+export async function reachDocker(endpoint?: Endpoint): Promise<Reached> {
+  const engine = await connectDocker(endpoint);
   return { engine, image: (await ensureNodeImage(engine, null, tellProgress)).tag };
 }
 

@@ -18,8 +18,11 @@ export type ContainerSpec = {
   readonly command: readonly string[];
   readonly user: string;
   readonly labels: Labels;
-  /** An address in a network; 'none': nothing but loopback; of: the network namespace of that container. */
-  readonly network: { readonly name: string; readonly address: string } | 'none' | { readonly of: string };
+  /**
+   * An address in a network; 'none': nothing but loopback; 'host': the machine's own; of: the network namespace of that
+   * container.
+   */
+  readonly network: { readonly name: string; readonly address: string } | 'none' | 'host' | { readonly of: string };
   readonly mounts: readonly Mount[];
   readonly volumes?: readonly { readonly name: string; readonly inside: string }[];
   readonly limits: Limits;
@@ -48,6 +51,8 @@ export type NetworkSpec = {
   readonly subnet: string;
   readonly gateway: string;
   readonly mtu: number;
+  /** Set for a network over all machines of a swarm: the block from which Docker takes addresses for itself. */
+  readonly overlay?: { readonly reserved: string };
   readonly labels: Labels;
 };
 export type BuildSpec = {

@@ -24,9 +24,12 @@ export type SystemSetting = {
   readonly engine: Engine;
   readonly user: User;
   readonly members: MemberPlaces;
+  /** The members on this machine. */
+  readonly own: readonly NodeId[];
+  readonly isInReach: boolean;
   readonly agentOf: (member: NodeId) => NodeContainer;
-  /** Where the observer runs: the image of the nodes, and an address to which no link is shaped. */
-  readonly observer: Omit<Beside, 'command'>;
+  /** The image of the nodes, and an address to which no link is shaped; null: it runs on another machine. */
+  readonly observer: Omit<Beside, 'command'> | null;
   readonly limits: Limits;
   /** Makes a container that is removed with the run, and returns its id. */
   readonly create: (name: string, spec: Beside) => Promise<string>;
@@ -38,8 +41,8 @@ const OBSERVER_NAME = 'observer';
 const DATA = '/data';
 
 export async function openSystem(plan: SystemPlan, setting: SystemSetting): Promise<SystemPlaces> {
-  const { engine, user, members, agentOf, limits, create, failed } = setting;
-  const image = await findSystemImage(engine, plan.system, plan.options);
+  const { engine, user, members, own, isInReach, agentOf, limits, create, failed } = setting;
+  const image = own.length === 0 ? '' : (await findSystemImage(engine, plan.system, plan.options)).id;
   const { here, startInImage, start } = plan.system;
   const inImage = { ...plan, system: { ...plan.system, start: startInImage ?? start } };
   const inside = new Map([...members].map(([id, { address }]) => [id, { address, data: DATA }]));
@@ -47,7 +50,7 @@ export async function openSystem(plan: SystemPlan, setting: SystemSetting): Prom
     const { words, env, files } = startOf(inImage, inside, id);
     const agent = agentOf(id).id;
     const container = await create(`${id}-member`, {
-      image: image.id,
+      image,
       command: words,
       env,
       network: { of: agent },
@@ -58,16 +61,19 @@ export async function openSystem(plan: SystemPlan, setting: SystemSetting): Prom
     return { container, files: files.map(({ path, text }) => ({ path: pathOutside(path), text })) };
   };
   const placed = new Map(
-    await Promise.all([...members].map(async ([id, member]) => [id, await place(id, member)] as const)),
+    await Promise.all(
+      [...members]
+        .filter(([id]) => own.includes(id))
+        .map(async ([id, member]) => [id, await place(id, member)] as const),
+    ),
   );
-  const observer = await create(OBSERVER_NAME, {
-    ...setting.observer,
-    command: ['node', ...nodeFlags(), moduleInside(OBSERVER), JSON.stringify(observerConfig(plan, members))],
-  });
+  const command = ['node', ...nodeFlags(), moduleInside(OBSERVER), JSON.stringify(observerConfig(plan, members))];
+  const observer = setting.observer === null ? '' : await create(OBSERVER_NAME, { ...setting.observer, command });
   const childOf = (id: NodeId) => ({
     id: placed.get(id)?.container ?? '',
     name: id,
     memoryBytes: limits.memoryBytes,
+    isInReach,
   });
   return {
     members,

@@ -7,7 +7,7 @@ import type { Plan } from '../../kinds.ts';
 import type { SystemSpec } from '../../systems/spec.ts';
 import type { SystemOptions } from '../../systems/system.ts';
 import { firstWords } from '../lines.ts';
-import { findEndpoint, isRemote, usualSockets } from './endpoint.ts';
+import { type Endpoint, findEndpoint, isRemote, usualSockets } from './endpoint.ts';
 import { connectDocker, type Engine } from './engine.ts';
 import { labelsOf } from './owner.ts';
 import { tellProgress } from './progress.ts';
@@ -60,8 +60,9 @@ async function sendImage(engine: Engine, reference: string): Promise<Image | nul
 export async function softwareInImage(
   system: SystemSpec,
   options: Plan['options'],
+  endpoint?: Endpoint,
 ): Promise<{ readonly version: string | null; readonly file: string; readonly sha256: string }> {
-  const engine = await connectDocker();
+  const engine = await connectDocker(endpoint);
   const { id, reference } = await findSystemImage(engine, system, options);
   const program = (options as SystemOptions)['program']?.toString();
   const command = system.version?.map((word, index) => (index === 0 ? (program ?? word) : word));

@@ -224,13 +224,10 @@ export async function findDevice(entrance: Entrance, address: string): Promise<s
   return DEVICE_OF.exec(stdout)?.[1] ?? null;
 }
 
-/** Docker gives a container only one address. */
-export async function addAddresses(entrance: Entrance, device: string, addresses: readonly string[]): Promise<void> {
-  if (addresses.length === 0) return;
-  const { code, stderr } = await entrance.run(
-    ['ip', '-batch', '-'],
-    addresses.map((address) => `addr add ${address} dev ${device}\n`).join(''),
-  );
+/** lines: for `ip -batch`. */
+export async function configure(entrance: Entrance, lines: readonly string[]): Promise<void> {
+  if (lines.length === 0) return;
+  const { code, stderr } = await entrance.run(['ip', '-batch', '-'], `${lines.join('\n')}\n`);
   if (code !== 0)
     throw new LabError(
       'machine-lacks',

@@ -13,6 +13,7 @@ import { makePlans } from '../../experiment/plan.ts';
 import type { LabEvent, Plan } from '../../kinds.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { FaultSchedule } from '../faults/nemesis.ts';
+import { FaultActions } from './actions.ts';
 
 /** A cluster in which every node is up, and n2 leads. */
 const cluster = {
@@ -36,6 +37,8 @@ function planOf(fault: string): Plan {
   return plan as Plan;
 }
 
+const QUIET = { tellLoad: () => undefined, membersAre: () => undefined, emit: () => undefined };
+
 /** All matrices that a shaper is given while a schedule is performed at once. */
 async function handed(plan: Plan): Promise<readonly LinkMatrix[]> {
   const overlays = new LinkOverlays(plan.links);
@@ -44,14 +47,10 @@ async function handed(plan: Plan): Promise<readonly LinkMatrix[]> {
     matrices.push(overlays.matrix());
     return Promise.resolve();
   };
-  await new FaultSchedule(plan, cluster, {
-    now: () => 1e9,
-    overlays,
-    applyLinks,
-    tellLoad: () => undefined,
-    membersAre: () => undefined,
-    emit: () => undefined,
-  }).perform(new AbortController().signal);
+  const ports = { ...QUIET, now: () => 1e9, overlays, applyLinks };
+  await new FaultSchedule(plan, cluster, new FaultActions(plan, cluster, ports), ports).perform(
+    new AbortController().signal,
+  );
   return matrices;
 }
 
@@ -194,14 +193,10 @@ test(
     const emit = (event: LabEvent) => {
       if (event.type === 'scheduled-links') log.push([event.atMs, event.plannedMs, event.skipped]);
     };
-    await new FaultSchedule(plan, cluster, {
-      now: () => nowMs,
-      overlays,
-      applyLinks,
-      tellLoad: () => undefined,
-      membersAre: () => undefined,
-      emit,
-    }).perform(new AbortController().signal);
+    const ports = { ...QUIET, now: () => nowMs, overlays, applyLinks, emit };
+    await new FaultSchedule(plan, cluster, new FaultActions(plan, cluster, ports), ports).perform(
+      new AbortController().signal,
+    );
     const planned = plan.links['n1']?.['n2']?.delayMs;
     expect(log).toEqual([
       ['apply', 1, planned],

@@ -8,6 +8,7 @@ import { makePlans } from '../../experiment/plan.ts';
 import type { LabEvent, Plan } from '../../kinds.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { createLocalRunner } from '../local/runner.ts';
+import { FaultActions } from './actions.ts';
 import { FaultSchedule } from './nemesis.ts';
 
 const READING_MS = 5;
@@ -45,14 +46,20 @@ test('who leads is asked before the time of a fault, so that the fault is not la
     freeze: () => null,
   };
   const plan = planOf('[{ at: 200ms, phase: fixed, pause: leader }]');
-  const schedule = new FaultSchedule(plan, cluster as Cluster, {
+  const ports = {
     now: () => (clockMs += READING_MS),
     overlays: new LinkOverlays(plan.links),
     applyLinks: () => Promise.resolve(),
     tellLoad: () => undefined,
     membersAre: () => undefined,
-    emit: (event) => events.push(event),
-  });
+    emit: (event: LabEvent) => events.push(event),
+  };
+  const schedule = new FaultSchedule(
+    plan,
+    cluster as Cluster,
+    new FaultActions(plan, cluster as Cluster, ports),
+    ports,
+  );
   await schedule.perform(new AbortController().signal);
   expect(events.filter(({ type }) => type === 'action')).toMatchObject([{ plannedMs: 200, nodes: ['n2'] }]);
   expect(askedMs.every((atMs) => atMs < 200)).toBe(true);

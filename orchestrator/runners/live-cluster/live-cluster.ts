@@ -12,6 +12,7 @@ import { faultInWords } from '../../format/fault-words.ts';
 import type { Action, LabEvent, Plan } from '../../kinds.ts';
 import { membersOf } from '../../members.ts';
 import type { Cluster, ClusterSetup } from '../cluster/cluster.ts';
+import { FaultActions } from '../faults/actions.ts';
 import { ActiveFaults, type FaultRow } from '../faults/active-faults.ts';
 import { FaultSchedule } from '../faults/nemesis.ts';
 import { type Child, endWithin, startChild } from '../processes/children.ts';
@@ -88,11 +89,10 @@ export class LiveCluster {
       applied = applied.catch(() => undefined).then(() => this.#links.apply(overlays.matrix(), cluster.sites));
       return applied;
     };
-    this.#faults = new FaultSchedule(plan, cluster, {
+    const tellLoad = (line: string) => this.#tellGuard(line);
+    const actions = new FaultActions(plan, cluster, { now, overlays, applyLinks: apply, tellLoad });
+    this.#faults = new FaultSchedule(plan, cluster, actions, {
       now,
-      overlays,
-      applyLinks: apply,
-      tellLoad: (line) => this.#tellGuard(line),
       // Commands go to any node that is up, so nobody needs the members.
       membersAre: () => undefined,
       emit: (event) => this.#heard(event),

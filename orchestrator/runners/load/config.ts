@@ -17,7 +17,13 @@ export type LoadConfig = Pick<LoadSetup, 'sources' | 'token' | 'secret' | 'addre
   readonly eventsFile: string;
   /** The same for each further generator. */
   readonly moreEventsFiles?: readonly string[];
+  /** The generators that run on this machine, counted from 0; absent: all. */
+  readonly here?: readonly number[];
 };
+
+export function eventsFileOf(generator: number): string {
+  return generator === 0 ? 'events.ndjson' : `${generator + 1}.events.ndjson`;
+}
 
 export type LoadMessage =
   /** Everything is loaded. */

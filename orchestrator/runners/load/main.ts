@@ -203,6 +203,7 @@ process.on('uncaughtException', (error) => {
 const [configFile = '', member] = process.argv.slice(2);
 const given = JSON.parse(readFileSync(configFile, 'utf8')) as LoadConfig;
 const files = [given.eventsFile, ...(given.moreEventsFiles ?? [])];
-const own = { index: Number(member ?? 0), count: files.length };
-if (own.count > 1 && member === undefined) leadTeam(own.count, say);
-else await generate(given, files[own.index] ?? '', own);
+const here = member === undefined ? (given.here ?? [...files.keys()]) : [Number(member)];
+const [index = 0] = here;
+if (here.length > 1) leadTeam(here, say);
+else await generate(given, files[index] ?? '', { index, count: files.length });

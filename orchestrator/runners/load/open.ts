@@ -41,7 +41,7 @@ export function openLoop(
   const connections = new Connections(config, sourceOf);
   const { system, load } = config.plan;
   const nodes = load.path === 'udp' ? new Datagrams(config, sourceOf) : connections;
-  const members = system === undefined ? nodes : new SystemConnections(config, system.client, sourceOf);
+  const members = system === undefined ? nodes : new SystemConnections(config, system.client, sourceOf, now);
   const after = (delayMs: ClientLink['thereMs'], run: () => void) => {
     const nowMs = now();
     const dueMs = nowMs + delayMs(nowMs);

@@ -16,10 +16,13 @@ const MOST_AHEAD = 64;
 /** A read of this key opens a connection before the load begins. */
 const OPENING: KeyOperation = { type: 'get', key: 'lab-ready' };
 
+type SourceOf = (region: string, to: NodeId) => string | undefined;
+
 export class SystemConnections {
   readonly #config: LoadConfig;
   readonly #spec: ClientSpec;
-  readonly #sourceOf: (region: string, to: NodeId) => string | undefined;
+  readonly #sourceOf: SourceOf;
+  readonly #now: () => number;
   readonly #free = new Map<string, MemberClient[]>();
   readonly #shared = new Map<string, MemberClient>();
   readonly #isShared: boolean;
@@ -27,7 +30,8 @@ export class SystemConnections {
   /** Answers so far: the search for a legal order tries this one first. */
   #answered = 0;
 
-  constructor(config: LoadConfig, spec: ClientSpec, sourceOf: (region: string, to: NodeId) => string | undefined) {
+  constructor(config: LoadConfig, spec: ClientSpec, sourceOf: SourceOf, now: () => number) {
+    this.#now = now;
     this.#config = config;
     this.#spec = spec;
     const { load, system } = config.plan;
@@ -67,7 +71,7 @@ export class SystemConnections {
   /** Several generators have only the clock in common. */
   #nextRank(): number {
     const isAlone = (this.#config.moreEventsFiles ?? []).length === 0;
-    return isAlone ? ++this.#answered : Number(process.hrtime.bigint() / 1000n);
+    return isAlone ? ++this.#answered : Math.max(0, Math.round(this.#now() * 1_000));
   }
 
   #open(region: string, to: NodeId): MemberClient {

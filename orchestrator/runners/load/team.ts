@@ -8,18 +8,25 @@ import type { LoadMessage } from './config.ts';
 
 type Progress = Extract<LoadMessage, { type: 'progress' }>;
 
-export function leadTeam(size: number, say: (message: LoadMessage) => void): void {
+type Say = (message: LoadMessage) => void;
+
+/** Returns the function that hears each of several speakers. A message is said once all of them have said it. */
+export function speakAsOne(size: number, say: Say): (speaker: number, message: LoadMessage) => void {
   const said = new Map<string, number>();
   const latest: Progress[] = [];
-  const heard = (index: number, message: LoadMessage): void => {
-    if (message.type === 'progress') latest[index] = message;
+  return (speaker, message) => {
+    if (message.type === 'progress') latest[speaker] = message;
     const times = (said.get(message.type) ?? 0) + 1;
     said.set(message.type, times);
     if (times % size === 0) say(message.type === 'progress' ? sumOf(message, latest) : message);
   };
+}
+
+export function leadTeam(generators: readonly number[], say: Say): void {
+  const heard = speakAsOne(generators.length, say);
   process.stdout.on('error', () => undefined);
   process.stdin.setMaxListeners(0);
-  for (let index = 0; index < size; index++) {
+  for (const index of generators) {
     const argv = [...process.execArgv, ...process.argv.slice(1), String(index)];
     const child = spawn(process.execPath, argv, { stdio: ['pipe', 'pipe', 'inherit'] });
     process.stdin.pipe(child.stdin).on('error', () => undefined);

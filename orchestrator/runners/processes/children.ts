@@ -150,7 +150,7 @@ export function startProgram(
 }
 
 /** A program of others may have started more processes. They are in the group of the first one. */
-function signalGroup(pid: number, signal: NodeJS.Signals): void {
+export function signalGroup(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(-pid, signal);
   } catch {

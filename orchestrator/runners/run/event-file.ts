@@ -68,6 +68,14 @@ export function* readEvents(path: string): Generator<LabEvent, void> {
   }
 }
 
+/** The keys that clients have tried to write, by the files of the load generators. */
+export function writtenKeys(files: readonly string[]): readonly string[] {
+  const written = new Set<string>();
+  for (const event of mergeEvents(files.map((path) => readEvents(path))))
+    if (event.type === 'invoke' && event.command.op.type !== 'get') written.add(event.command.op.key);
+  return [...written];
+}
+
 function before(a: LabEvent, b: LabEvent): boolean {
   if (a.atMs !== b.atMs) return a.atMs < b.atMs;
   return a.node === b.node ? a.sequence < b.sequence : a.node < b.node;

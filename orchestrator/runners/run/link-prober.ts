@@ -9,11 +9,11 @@ import { LabError } from '../../errors.ts';
 import type { Plan, RunEvent } from '../../kinds.ts';
 import { longestDelayMs, type ProbeGroup, probeGroups } from '../../probing.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import type { RunNetwork } from './network.ts';
+import type { Stage } from './stage.ts';
 
 export type CertifyPorts = {
   readonly plan: Plan;
-  readonly cluster: Cluster;
+  readonly cluster: Pick<Cluster, 'isUp' | 'control'>;
   readonly now: () => number;
   readonly emit: (event: RunEvent) => void;
   readonly progress: (text: string) => void;
@@ -86,7 +86,7 @@ export class LinkProber {
    * small, to leave slow links to the protocol. quietMs: how long no fault is planned; 0 while one is on.
    */
   async during(
-    network: Pick<RunNetwork, 'changes' | 'isAsPlanned'>,
+    network: Pick<Stage, 'changes' | 'isAsPlanned'>,
     quietMs: () => number,
     ended: AbortSignal,
   ): Promise<void> {

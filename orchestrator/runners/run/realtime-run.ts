@@ -17,17 +17,17 @@ import { formatMs } from '../../format/figures.ts';
 import type { ClientEvent, LabEvent, Plan, RunContext, RunEvent } from '../../kinds.ts';
 import { generatorsFor } from '../../load/generators.ts';
 import { membersOf } from '../../members.ts';
-import type { Cluster, ClusterSource } from '../cluster/cluster.ts';
 import { ActiveFaults } from '../faults/active-faults.ts';
 import { FaultSchedule } from '../faults/nemesis.ts';
-import { type LoadConfig, type LoadMessage, MEASURE, MEMBERS, ORIGIN } from '../load/config.ts';
+import { eventsFileOf, type LoadConfig, type LoadMessage, MEASURE, MEMBERS, ORIGIN } from '../load/config.ts';
 import { type Child, endWithin } from '../processes/children.ts';
 import { removedError } from '../results/results-folder.ts';
 import { farOriginNs, monotonicNs, openRunClock, type RunClock } from './clock.ts';
-import { LineFile, mergeEvents, readEvents } from './event-file.ts';
+import { LineFile, mergeEvents, readEvents, writtenKeys } from './event-file.ts';
 import { LinkProber } from './link-prober.ts';
 import { tailEvents } from './live-tail.ts';
-import { RunNetwork } from './network.ts';
+import type { ClusterSource, ConductedCluster, SpreadCluster } from './source.ts';
+import { LocalStage, type Stage } from './stage.ts';
 
 const POLL_MS = 50;
 const GRACE_MS = 3_000;
@@ -44,7 +44,7 @@ const LAB = 'lab';
 export class RealtimeRun {
   readonly #plan: Plan;
   readonly #context: RunContext;
-  readonly #network: RunNetwork;
+  readonly #shaper: Shaper;
   readonly #folder: string;
   /** The file of each load generator. */
   readonly #loadEvents: readonly string[];
@@ -61,7 +61,9 @@ export class RealtimeRun {
   readonly #activeFaults = new ActiveFaults();
   /** As the nodes last reported it. */
   #leader: NodeId | null = null;
-  #cluster: Cluster | null = null;
+  #cluster: ConductedCluster | null = null;
+  #spread: SpreadCluster | null = null;
+  #stage: Stage | null = null;
   #load: Child | null = null;
   #loadReady = Promise.withResolvers<void>();
   #loadMeasured = Promise.withResolvers<void>();
@@ -77,35 +79,26 @@ export class RealtimeRun {
     this.#context = context;
     this.#folder = folder;
     this.#loadEvents = Array.from({ length: generatorsFor(plan, availableParallelism()) }, (_, index) =>
-      join(folder, LOAD, index === 0 ? 'events.ndjson' : `${index + 1}.events.ndjson`),
+      join(folder, LOAD, eventsFileOf(index)),
     );
     mkdirSync(join(folder, LAB), { mode: 0o700 });
     // So `lab clean` knows whose folder it is, also when all processes of the run have ended.
     writeFileSync(join(folder, LAB, 'pid'), String(process.pid));
     this.#eventsFile = new LineFile(join(folder, LAB, 'events.ndjson'));
     this.#clock = openRunClock(this.#originNs);
-    this.#now = this.#clock.now;
-    this.#network = new RunNetwork(
-      plan,
-      shaper.open({
-        seed: plan.seed,
-        now: this.#now,
-        failed: (error) => {
-          if (!this.#closing) this.#broken.reject(error);
-        },
-      }),
-    );
+    this.#now = () => this.#clock.now() + (this.#spread?.driftMs ?? 0);
+    this.#shaper = shaper;
     // It may reject while nobody waits for it; whoever waits next gets the error.
     this.#broken.promise.catch(() => undefined);
   }
 
   async conduct({ open, plugins }: ClusterSource): Promise<void> {
     const members = membersOf(this.#plan);
-    const cluster = await this.#open(open, plugins);
+    const { cluster, stage } = await this.#open(open, plugins);
     this.#context.reached?.('placed');
     this.#startLoad(cluster, plugins);
     await this.#unlessBroken(Promise.all([this.#loadReady.promise, ...members.map((id) => cluster.start(id))]));
-    await this.#unlessBroken(this.#network.apply(cluster.sites));
+    await this.#unlessBroken(stage.applyLinks());
     if (this.#context.stop.requested) return;
     if (cluster.settle !== undefined) {
       this.#context.progress('waiting for the system to serve', 0);
@@ -116,34 +109,35 @@ export class RealtimeRun {
     if (cluster.isAttached !== true) await this.#unlessBroken(this.#measure(prober));
     this.#context.reached?.('certified');
     if (this.#context.stop.requested) return;
-    await this.#unlessBroken(this.#announce(cluster));
-    await sleep(Math.max(0, -this.#now()));
+    const { leadMs = 0 } = stage.performer;
+    await this.#unlessBroken(this.#announce(cluster, NOTICE_MS + 2 * leadMs));
+    // Other machines wait for time zero by themselves.
+    await sleep(Math.max(0, -this.#now() - leadMs));
     this.#released = true;
     this.#context.reached?.('released');
     await this.#unlessBroken(Promise.all(members.map((id) => cluster.release(id))));
     this.#context.began?.(Math.round(Date.now() - this.#now()));
     this.#tail(cluster);
-    await this.#untilFinished(cluster, prober);
-    await this.#count(cluster);
+    await this.#untilFinished(cluster, stage, prober);
+    await this.#count(stage);
     await this.#readBack(cluster);
   }
 
-  async #readBack(cluster: Cluster): Promise<void> {
+  async #readBack(cluster: ConductedCluster): Promise<void> {
     const isAsked = this.#plan.system?.durable !== false && !this.#context.stop.requested;
     if (cluster.readBack === undefined || !isAsked) return;
-    const written = new Set<string>();
-    for (const event of mergeEvents(this.#loadEvents.map((path) => readEvents(path))))
-      if (event.type === 'invoke' && event.command.op.type !== 'get') written.add(event.command.op.key);
-    this.#context.progress(`restarting all members, and reading ${written.size} keys`, 1);
-    const read = cluster.readBack([...written].slice(0, MOST_READ_BACK), (event) => this.#own(event));
+    const written = (await this.#spread?.writtenKeys()) ?? writtenKeys(this.#loadEvents);
+    const keys = written.slice(0, MOST_READ_BACK);
+    this.#context.progress(`restarting all members, and reading ${keys.length} keys`, 1);
+    const read = cluster.readBack(keys, (event) => this.#own(event));
     await this.#unlessBroken(read);
   }
 
   /**
    * Sets time zero as early as everybody can know it in time. The load process, which begins by itself, is told last.
    */
-  async #announce(cluster: Cluster): Promise<void> {
-    for (let noticeMs = NOTICE_MS; ; noticeMs *= 2) {
+  async #announce(cluster: ConductedCluster, leastMs: number): Promise<void> {
+    for (let noticeMs = leastMs; ; noticeMs *= 2) {
       this.#beginIn(noticeMs);
       await Promise.all(membersOf(this.#plan).map((id) => cluster.moveOrigin(id)));
       if (this.#now() < -noticeMs / 2) break;
@@ -159,19 +153,19 @@ export class RealtimeRun {
 
   /** Measures the links between nodes that are never released. There is no load, and no run. */
   async certify({ open, plugins }: ClusterSource): Promise<void> {
-    const cluster = await this.#open(open, plugins);
+    const { cluster, stage } = await this.#open(open, plugins);
     await this.#unlessBroken(Promise.all(membersOf(this.#plan).map((id) => cluster.start(id))));
-    await this.#unlessBroken(this.#network.apply(cluster.sites));
+    await this.#unlessBroken(stage.applyLinks());
     await this.#unlessBroken(this.#prober(cluster).idle());
     this.#beginIn(0);
     for (const event of this.#idle) this.#own(event);
-    await this.#count(cluster);
+    await this.#count(stage);
     this.#certified = true;
   }
 
-  async #open(open: ClusterSource['open'], plugins: readonly string[]): Promise<Cluster> {
+  async #open(open: ClusterSource['open'], plugins: readonly string[]) {
     this.#context.progress(`starting ${membersOf(this.#plan).length} nodes`, 0);
-    const died = (error: LabError) => {
+    const failed = (error: unknown) => {
       if (!this.#closing) this.#broken.reject(error);
     };
     const cluster = await open(this.#plan, {
@@ -179,13 +173,16 @@ export class RealtimeRun {
       plugins,
       token: randomBytes(24).toString('hex'),
       originNs: () => this.#originNs,
-      died,
+      died: failed,
     });
+    const ports = { now: this.#now, failed, tellLoad: (line: string) => this.#load?.writeLine(line) };
     this.#cluster = cluster;
-    return cluster;
+    this.#spread = 'stage' in cluster ? cluster : null;
+    this.#stage = 'stage' in cluster ? cluster.stage : new LocalStage(this.#plan, cluster, this.#shaper, ports);
+    return { cluster: this.#cluster, stage: this.#stage };
   }
 
-  #prober(cluster: Cluster): LinkProber {
+  #prober(cluster: ConductedCluster): LinkProber {
     return new LinkProber({
       plan: this.#plan,
       cluster,
@@ -210,10 +207,8 @@ export class RealtimeRun {
   }
 
   /** Records what the kernel has counted on the links that no fault has changed. */
-  async #count(cluster: Cluster): Promise<void> {
-    const ids = this.#plan.nodes.map(({ id }) => id);
-    const sites = cluster.sites.filter(({ id }) => !ids.includes(id) || cluster.isUp(id));
-    const links = await this.#network.counters(sites);
+  async #count(stage: Stage): Promise<void> {
+    const links = await stage.counters();
     if (links !== null) this.#own({ type: 'counters', links });
   }
 
@@ -223,7 +218,9 @@ export class RealtimeRun {
 
   /** For events of the lab itself, which are numbered in one sequence. */
   #record(event: LabEvent): void {
-    const numbered = { ...event, sequence: this.#events.length };
+    // A clock that follows another machine's may be set back.
+    const atMs = Math.max(event.atMs, this.#events.at(-1)?.atMs ?? -Infinity);
+    const numbered = { ...event, atMs, sequence: this.#events.length };
     this.#events.push(numbered);
     this.#activeFaults.observe(event);
     if (this.#closing) return;
@@ -238,12 +235,9 @@ export class RealtimeRun {
     return Math.min(Infinity, ...this.#plan.schedule.flatMap(({ atMs }) => (atMs > nowMs ? [atMs - nowMs] : [])));
   }
 
-  async #untilFinished(cluster: Cluster, prober: LinkProber): Promise<void> {
-    const schedule = new FaultSchedule(this.#plan, cluster, {
+  async #untilFinished(cluster: ConductedCluster, stage: Stage, prober: LinkProber): Promise<void> {
+    const schedule = new FaultSchedule(this.#plan, cluster, stage.performer, {
       now: this.#now,
-      overlays: this.#network.overlays,
-      applyLinks: () => this.#network.apply(cluster.sites),
-      tellLoad: (line) => this.#load?.writeLine(line),
       membersAre: (members) => this.#load?.writeLine([MEMBERS, ...members].join(' ')),
       emit: (event) => this.#record(event),
     });
@@ -257,7 +251,7 @@ export class RealtimeRun {
     const probing =
       cluster.isAttached === true || isExact
         ? interrupted
-        : prober.during(this.#network, () => this.#quietMs(), stopped.signal);
+        : prober.during(stage, () => this.#quietMs(), stopped.signal);
     probing.catch(() => undefined);
     try {
       // The load usually lasts longer than the faults, but a fault that cannot be done ends the run.
@@ -282,7 +276,7 @@ export class RealtimeRun {
     return Promise.race([work, this.#broken.promise]);
   }
 
-  #startLoad(cluster: Cluster, plugins: readonly string[]): void {
+  #startLoad(cluster: ConductedCluster, plugins: readonly string[]): void {
     const { start, ...setup } = cluster.load;
     const [eventsFile = '', ...moreEventsFiles] = this.#loadEvents;
     const config: LoadConfig = {
@@ -364,11 +358,11 @@ export class RealtimeRun {
     );
   }
 
-  #tail(cluster: Cluster): void {
+  #tail(cluster: ConductedCluster): void {
     const { live } = this.#context;
     if (live !== undefined)
       this.#endTail = tailEvents({
-        files: [...cluster.eventFiles(), ...this.#loadEvents],
+        files: this.#spread?.follow() ?? [...cluster.eventFiles(), ...this.#loadEvents],
         own: this.#events,
         now: this.#now,
         observe: live,
@@ -390,7 +384,7 @@ export class RealtimeRun {
     }
     // It may hold the token, and people pass on the folder of a failed run.
     rmSync(this.#loadConfig, { force: true });
-    await this.#network.close();
+    await this.#stage?.close();
     await this.#cluster?.close();
   }
 
@@ -407,9 +401,12 @@ export class RealtimeRun {
     if (this.#certified) for (const event of this.#events) this.#context.emit(event);
     if (this.#cluster === null || !this.#released) return;
     this.#context.progress('reading the events', 1);
-    const files = [...this.#cluster.eventFiles(), ...this.#loadEvents].map((path) => readEvents(path));
+    const files = [...this.#cluster.eventFiles(), ...this.#loadEvents];
+    const events =
+      this.#spread?.align(files, this.#events) ??
+      mergeEvents([...files.map((path) => readEvents(path)), this.#events.values()]);
     let count = 0;
-    for (const event of mergeEvents([...files, this.#events.values()])) {
+    for (const event of events) {
       this.#context.emit(event);
       if (++count % EVENTS_PER_TURN === 0) await sleep(0);
     }

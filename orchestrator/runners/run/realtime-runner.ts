@@ -3,22 +3,22 @@
 
 import { mkdirSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { LinkFailure } from '../../../netem/shaper.ts';
 import type { Probe, Shaper } from '../../../netem/shaper.ts';
 import { LabError } from '../../errors.ts';
 import { COMMON_ACTIONS } from '../../faults/nemesis.ts';
 import type { Action, Plan, RunContext, Runner } from '../../kinds.ts';
-import type { ClusterSource } from '../cluster/cluster.ts';
 import { RealtimeRun } from './realtime-run.ts';
 import { chooseShaper, type TrialSite } from './shaper-choice.ts';
+import type { ClusterSource } from './source.ts';
+import { asLabError } from './stage.ts';
 
 type RealtimeParts = ClusterSource & {
   readonly name: string;
   readonly summary: string;
   /** The best one first. */
   readonly shapers: readonly Shaper[];
-  /** Opens the place where the shapers are tried before a run. */
-  readonly openTrial: () => Promise<TrialSite>;
+  /** Opens the place where the shapers are tried before a run. Absent: the runner chooses in another way. */
+  readonly openTrial?: () => Promise<TrialSite>;
   readonly probe: () => Promise<Probe>;
   /** The actions that it can do beyond those of every process. */
   readonly supports?: readonly Action['type'][];
@@ -52,12 +52,13 @@ export function createRealtimeRunner(parts: RealtimeParts): Runner {
       }
     }
   };
+  const { openTrial } = parts;
   return {
     name: parts.name,
     summary: parts.summary,
     supports: new Set([...COMMON_ACTIONS, ...(parts.supports ?? [])]),
     probe: parts.probe,
-    chooseShaper: (asked) => chooseShaper(parts.name, parts.shapers, parts.openTrial, asked),
+    ...(openTrial && { chooseShaper: (asked: string) => chooseShaper(parts.name, parts.shapers, openTrial, asked) }),
     run: (plan, context) => conduct(plan, context, 'run'),
     certify: (plan, context) => conduct(plan, context, 'certificate'),
   };
@@ -80,8 +81,7 @@ async function attempt(
     // What made the run fail, such as a daemon that is gone, may make this fail too.
     await run.close().catch(() => undefined);
     await run.emitEvents();
-    if (!(error instanceof LinkFailure)) throw error;
-    throw new LabError(error.kind === 'refused' ? 'not-supported' : 'machine-lacks', error.message, error.hint, error);
+    throw asLabError(error);
   }
   await run.close();
   run.checkEvents();

@@ -2,6 +2,7 @@
 // machine. When that is not the best one, the user is told what the better ones need.
 
 import type { Shaper, Site } from '../../../netem/shaper.ts';
+import { UNSHAPED } from '../../../netem/tolerance.ts';
 import { LabError } from '../../errors.ts';
 import type { ShaperChoice } from '../../kinds.ts';
 
@@ -9,7 +10,7 @@ import type { ShaperChoice } from '../../kinds.ts';
 export type TrialSite = { readonly site: Site; close(): Promise<void> };
 /** The choices on the command line. */
 export const AUTO = 'auto';
-export const SHAPERS = [AUTO, 'tc', 'userspace'];
+export const SHAPERS = [AUTO, 'tc', 'userspace', UNSHAPED];
 
 /** shapers: the best one first. asked: a name, or AUTO. Rejects with a LabError when none of these works. */
 export async function chooseShaper(
@@ -23,7 +24,9 @@ export async function chooseShaper(
     throw new LabError(
       'not-supported',
       `the runner ${runner} has no shaper ${asked}`,
-      `it has: ${shapers.map(({ name }) => name).join(', ')}`,
+      asked === UNSHAPED
+        ? 'that is for --on docker with --machines'
+        : `it has: ${shapers.map(({ name }) => name).join(', ')}`,
     );
   const trial = await openTrial();
   const lacking: { readonly name: string; readonly missing: string; readonly hint: string }[] = [];

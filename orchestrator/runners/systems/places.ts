@@ -17,6 +17,8 @@ import { type MemberProgram, startMember } from './program.ts';
 export type MemberPlaces = ReadonlyMap<NodeId, MemberPlace>;
 export type SystemPlaces = {
   readonly members: MemberPlaces;
+  /** The members on this machine, where others run elsewhere. */
+  readonly here?: readonly NodeId[];
   /** Begins a life of a member whose agent runs. */
   readonly start: (node: NodeId, program: MemberProgram) => Child;
   readonly observe: StartObserver;

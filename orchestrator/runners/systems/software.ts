@@ -8,6 +8,7 @@ import { ATTACHED } from '../../systems/spec.ts';
 import type { SystemOptions } from '../../systems/system.ts';
 import { softwareInImage } from '../docker/system-image.ts';
 import { firstWords } from '../lines.ts';
+import { readMachines } from '../machines/machine.ts';
 import { checkSecrets } from './clients/secrets.ts';
 import { findProgram } from './program.ts';
 
@@ -25,17 +26,27 @@ const WITHIN_MS = 10_000;
 const known = new Map<string, Software>();
 
 /** Rejects with a LabError when one of these plans needs something that is not here, such as a program or a secret. */
-export async function checkSystems(plans: readonly Plan[]): Promise<void> {
+export async function checkSystems(plans: readonly Plan[], machines?: string): Promise<void> {
   for (const plan of plans) {
-    await softwareOf(plan);
+    await softwareOf(plan, machines);
     if (plan.system !== undefined) checkSecrets(plan.system.client);
   }
 }
 
-/** null: the plan runs a protocol of the lab. Rejects with a LabError where the program or the image is missing. */
-export async function softwareOf({ system, options, runner }: Plan): Promise<Software | null> {
+/**
+ * null: the plan runs a protocol of the lab. Rejects with a LabError where the program or the image is missing.
+ * machines: as --machines has them; that of the first node is asked.
+ */
+export async function softwareOf(plan: Plan, machines?: string): Promise<Software | null> {
+  const { system, options, runner } = plan;
   if (system === undefined || runner === ATTACHED) return null;
-  if (runner === 'docker') return { name: system.name, ...(await softwareInImage(system, options)) };
+  if (runner === 'docker') {
+    const first =
+      machines === undefined
+        ? undefined
+        : readMachines(machines).find(({ name }) => name === plan.machines?.nodes['n1']);
+    return { name: system.name, ...(await softwareInImage(system, options, first?.endpoint)) };
+  }
   const named = (options as SystemOptions)['program'];
   const program = findProgram(typeof named === 'string' ? named : (system.start[0] ?? ''), system);
   const file = system.artifact === undefined ? program : findProgram(system.artifact, system);

@@ -3,7 +3,6 @@
 
 import { copyFileSync, existsSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Site } from '../../../netem/shaper.ts';
 import { assert } from '../../../node/assert.ts';
 import type { KeyOperation, NodeId, Status } from '../../../node/contract.ts';
@@ -11,31 +10,21 @@ import type { DiskKept } from '../../../node/disk-fault.ts';
 import type { NodeEvent, Reply } from '../../../node/ports.ts';
 import { LabError } from '../../errors.ts';
 import type { ClientEvent, LimitChange, RunEvent } from '../../kinds.ts';
-import { abilitiesOf, isCarried } from '../../systems/client-spec.ts';
+import { isCarried } from '../../systems/client-spec.ts';
 import { type MemberPlace, startOf, type SystemPlan } from '../../systems/member.ts';
 import type { Cluster, ClusterSetup, LoadSetup } from '../cluster/cluster.ts';
 import { type Child, endWithin } from '../processes/children.ts';
 import { farOriginNs, openRunClock } from '../run/clock.ts';
 import { LineFile } from '../run/event-file.ts';
-import type { View } from './clients/member-client.ts';
 import { Observer } from './observer-client.ts';
 import { addressesOf, type SystemPlaces } from './places.ts';
 import { lastWords } from './program.ts';
+import { SystemWatch, type WatchedMembers } from './system-watch.ts';
 import { usageOf } from './usage.ts';
-import { isSameStatus, leaderIn, statusIn } from './views.ts';
+import { isSameStatus } from './views.ts';
 
-const LOOK_WITHIN_MS = 1_000;
-const LOOK_EVERY_MS = 200;
-/** Each look costs every member a request. */
-const WATCH_EVERY_MS = 500;
-/** The processor time of members is recorded once a second. */
-const LOOKS_PER_USAGE = 2;
-const SETTLE_WITHIN_MS = 90_000;
-const LEAD_WITHIN_MS = 20_000;
+const USAGE_EVERY_MS = 1_000;
 const GRACE_MS = 3_000;
-const READ_WITHIN_MS = 10_000;
-const READS_AT_ONCE = 16;
-const READ_ATTEMPTS = 6;
 
 type Member = {
   readonly id: NodeId;
@@ -51,11 +40,12 @@ type Member = {
   detached: boolean;
   /** A fault limits the memory, so the member may end for want of it. */
   memoryLimited: boolean;
-  /** As it was last recorded. */
+  /** As the observer last saw it, and as it was last recorded. */
+  seen: Status | null;
   status: Status | null;
 };
 
-export class SystemCluster implements Cluster {
+export class SystemCluster implements Cluster, WatchedMembers {
   readonly load: LoadSetup;
   readonly #plan: SystemPlan;
   /** Its messages travel through the agents, at which its clients ask too. */
@@ -64,11 +54,10 @@ export class SystemCluster implements Cluster {
   readonly #agents: Cluster;
   readonly #places: SystemPlaces;
   readonly #members: ReadonlyMap<NodeId, Member>;
-  readonly #observer: Observer;
+  /** null: other members run on other machines, and the lab watches all. */
+  readonly #watch: SystemWatch | null;
   readonly #clock = openRunClock(farOriginNs());
-  #views: ReadonlyMap<NodeId, View> = new Map();
-  #silence: string | null = null;
-  #looking: Promise<void> | null = null;
+  #usage: NodeJS.Timeout | undefined;
   #released = false;
   #closed = false;
 
@@ -78,8 +67,9 @@ export class SystemCluster implements Cluster {
     this.#setup = setup;
     this.#agents = agents;
     this.#places = places;
+    const own = [...places.members].filter(([id]) => places.here?.includes(id) ?? true);
     this.#members = new Map(
-      [...places.members].map(([id, place]) => {
+      own.map(([id, place]) => {
         const folder = dirname(place.data);
         const member: Member = {
           id,
@@ -93,13 +83,17 @@ export class SystemCluster implements Cluster {
           paused: false,
           detached: false,
           memoryLimited: false,
+          seen: null,
           status: null,
         };
         return [id, member];
       }),
     );
     this.load = { ...agents.load, addresses: addressesOf(places.members) };
-    this.#observer = new Observer(places.observe, agents.load.token);
+    this.#watch =
+      places.here === undefined
+        ? new SystemWatch(plan, this, new Observer(places.observe, agents.load.token), this.#clock.now)
+        : null;
   }
 
   get sites(): readonly Site[] {
@@ -166,98 +160,28 @@ export class SystemCluster implements Cluster {
   /** The agents are never released: they would begin to vote. */
   release(node: NodeId): Promise<void> {
     this.#released = true;
+    this.#usage ??= setInterval(() => this.#members.forEach((member) => this.#reportUsage(member)), USAGE_EVERY_MS);
     this.#report(this.#memberOf(node));
     return Promise.resolve();
   }
 
   async settle(): Promise<void> {
-    await this.#untilServing();
-    const { leader } = this.#plan;
-    if (leader !== null) await this.#place(leader);
-    void this.#watch();
+    await this.#watch?.settle();
   }
 
-  async #untilServing(): Promise<void> {
-    const { label } = this.#plan;
-    const untilMs = performance.now() + SETTLE_WITHIN_MS;
-    for (let attempt = 0; !this.#closed; attempt++) {
-      const problem = await this.#unready(attempt);
-      if (problem === null) break;
-      if (performance.now() > untilMs)
-        throw new LabError(
-          'node-died',
-          `${label} did not serve within ${SETTLE_WITHIN_MS / 1_000} s: ${problem}`,
-          'the logs of its members are kept with the results, under logs/',
-        );
-      await sleep(LOOK_EVERY_MS);
-    }
+  isReachable(node: NodeId): boolean {
+    return this.isUp(node) && !this.#memberOf(node).detached;
   }
 
-  /** Why the system does not serve yet; null: it does. */
-  async #unready(attempt: number): Promise<string | null> {
-    const unprepared = await this.#observer.ask({ ask: 'prepare', owned: true });
-    if (unprepared !== null) return unprepared;
-    await this.#look();
-    const leader = this.#leaderId();
-    if (leader === null && abilitiesOf(this.#plan.system.client).tellsLeader)
-      return this.#silence === null
-        ? 'no member leads'
-        : `no member leads, and one does not say who does: ${this.#silence}`;
-    const ids = [...this.#members.keys()];
-    const answer = await this.#observer.ask({
-      ask: 'submit',
-      node: leader ?? ids[attempt % ids.length] ?? '',
-      op: { type: 'put', key: 'lab-ready', value: '1' },
-      withinMs: READ_WITHIN_MS,
-    });
-    if (answer.outcome === 'fail' && answer.reason === 'malformed')
-      throw new LabError(
-        'not-supported',
-        `${this.#plan.label} takes no writes: ${answer.error ?? answer.reason}`,
-        this.#carried ? 'lab conform plays the workloads that it answers' : 'correct client in the system file',
-      );
-    return answer.outcome === 'ok' ? null : `a first write has no success: ${answer.error ?? answer.reason}`;
-  }
-
-  /** Gives up after a while: the report names who led. */
-  async #place(leader: NodeId): Promise<void> {
-    for (const untilMs = performance.now() + LEAD_WITHIN_MS; performance.now() < untilMs && !this.#closed;) {
-      if (this.#leaderId() === leader) return;
-      await this.#observer.ask({ ask: 'lead', to: leader });
-      await sleep(LOOK_EVERY_MS);
-      await this.#look();
-    }
-  }
-
-  async #watch(): Promise<void> {
-    for (let looks = 0; !this.#closed; looks++) {
-      await sleep(WATCH_EVERY_MS);
-      await this.#look().catch(() => undefined);
-      if (looks % LOOKS_PER_USAGE === 0) for (const member of this.#members.values()) this.#reportUsage(member);
-    }
-  }
-
-  /** One look serves all who ask meanwhile. */
-  #look(): Promise<void> {
-    this.#looking ??= (async () => {
-      const nodes = [...this.#members.keys()].filter((id) => this.isUp(id) && !this.#memberOf(id).detached);
-      const { views, silence } = await this.#observer.ask({ ask: 'look', nodes, withinMs: LOOK_WITHIN_MS });
-      this.#silence = silence;
-      this.#views = new Map(views);
-      for (const member of this.#members.values()) this.#report(member);
-    })().finally(() => {
-      this.#looking = null;
-    });
-    return this.#looking;
-  }
-
-  #leaderId(): NodeId | null {
-    return leaderIn(this.#views);
+  saw(node: NodeId, status: Status | null): void {
+    const member = this.#memberOf(node);
+    member.seen = status;
+    this.#report(member);
   }
 
   /** Records a status that has changed. */
   #report(member: Member): void {
-    const status = statusIn(this.#views, member.id);
+    const status = member.seen;
     if (!this.#released || this.#closed || status === null) return;
     if (isSameStatus(member.status, status)) return;
     member.status = status;
@@ -276,8 +200,7 @@ export class SystemCluster implements Cluster {
   }
 
   async status(node: NodeId): Promise<Status | null> {
-    await this.#look();
-    return statusIn(this.#views, node);
+    return (await this.#watch?.status(node)) ?? null;
   }
 
   /** What the kernel has taken from the program survives: only the program dies. */
@@ -319,37 +242,12 @@ export class SystemCluster implements Cluster {
   }
 
   async readBack(keys: readonly string[], emit: (event: ClientEvent | RunEvent) => void): Promise<void> {
-    const ids = [...this.#members.keys()];
-    await Promise.all(ids.map((id) => this.kill(id, 'keep')));
-    await Promise.all(ids.map((id) => this.start(id)));
-    await this.#untilServing();
-    emit({ type: 'read-back', nodes: ids });
-    const left = [...keys.entries()];
-    const read = async (): Promise<void> => {
-      for (let next = left.pop(); next !== undefined; next = left.pop()) {
-        const [index, key] = next;
-        const [client, id] = [`back${index}`, `back${index}:1`];
-        const op = { type: 'get', key } as const;
-        const place = { client, region: '', intendedMs: this.#clock.now() };
-        emit({ type: 'invoke', ...place, command: { id, op } });
-        emit({ type: 'reply', client, id, reply: await this.#readAgain(op) });
-      }
-    };
-    await Promise.all(Array.from({ length: READS_AT_ONCE }, read));
+    await this.#watch?.readBack(keys, emit);
   }
 
-  /** A read may be repeated, and members that have just restarted may lose one. */
-  async #readAgain(op: KeyOperation): Promise<Reply> {
-    const ids = [...this.#members.keys()];
-    let reply: Reply = { outcome: 'unknown', reason: 'timeout' };
-    for (let attempt = 0; attempt < READ_ATTEMPTS && reply.outcome !== 'ok' && !this.#closed; attempt++)
-      reply = await this.submit(ids[attempt % ids.length] ?? '', op, READ_WITHIN_MS / 2);
-    return reply;
-  }
-
-  async submit(node: NodeId, op: KeyOperation, withinMs: number): Promise<Reply> {
-    const answer = await this.#observer.ask({ ask: 'submit', node, op, withinMs });
-    return answer.outcome === 'ok' ? { ...answer, at: { epoch: 0, slot: 0 } } : answer;
+  submit(node: NodeId, op: KeyOperation, withinMs: number): Promise<Reply> {
+    assert(this.#watch !== null, 'only a part of the system is here');
+    return this.#watch.submit(node, op, withinMs);
   }
 
   control(node: NodeId, path: `/control/${string}`, body: unknown): Promise<unknown> {
@@ -385,8 +283,9 @@ export class SystemCluster implements Cluster {
 
   async close(): Promise<void> {
     this.#closed = true;
+    clearInterval(this.#usage);
+    await this.#watch?.close();
     await Promise.all([...this.#members.values()].map((member) => this.#end(member, this.#plan.system.stop, GRACE_MS)));
-    await this.#observer.close();
     const kept = join(this.#setup.folder, '..', 'logs');
     for (const member of this.#members.values()) {
       member.events.close();

@@ -129,6 +129,7 @@ export function differencesOf({ base, other }: Pair): readonly string[] {
     differs(({ nodes }) => nodes.map(({ region }) => region)) ? ['nodes'] : [],
     differs(({ links }) => links) ? ['network'] : [],
     differs(({ fsyncMs, limits }) => [fsyncMs, limits?.diskBytes]) ? ['disk'] : [],
+    differs(({ machines }) => machines ?? null) ? ['machines'] : [],
     differs(({ cpu }) => cpu ?? null) ? ['cpu'] : [],
     differs(({ load }) => load) ? ['load'] : [],
     differs(faults) ? ['faults'] : [],
