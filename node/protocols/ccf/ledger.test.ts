@@ -82,6 +82,8 @@ describe('a transaction', () => {
     if (receipt === null) throw new Error('no receipt');
     expect(faultOf(receipt)).toBeNull();
     expect(faultOf({ ...receipt, leaf: 'another entry' })).toBe('path');
+    expect(faultOf({ ...receipt, transaction_id: '2.6' })).toBe('path');
+    expect(faultOf({ ...receipt, entry: '{}' })).toBe('path');
     const forged = { ...receipt.signature, signature: signatureOf('another root', identity) };
     expect(faultOf({ ...receipt, signature: forged })).toBe('signature');
     expect(faultOf({ ...receipt, signature: { ...forged, signature: 'no signature' } })).toBe('signature');

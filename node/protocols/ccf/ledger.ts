@@ -6,6 +6,9 @@ import { Log } from '../../kit/log.ts';
 import { MerkleTree } from './merkle.ts';
 import type { Entry } from './messages.ts';
 
+/** The hash covers the transaction ID, or a receipt would prove any. */
+export const leafOf = (transactionId: string, entry: string): string => sha256(`${transactionId} ${entry}`);
+
 export class Ledger {
   readonly entries = new Log<Entry>();
   commitIndex = 0;
@@ -38,7 +41,7 @@ export class Ledger {
   append(entry: Entry, bytes = 0): number {
     const index = this.entries.append(entry, bytes);
     if (entry.signature !== undefined) this.committable.push(index);
-    this.tree.append(sha256(JSON.stringify(entry)));
+    this.tree.append(leafOf(`${entry.term}.${index}`, JSON.stringify(entry)));
     return index;
   }
 

@@ -1,7 +1,7 @@
 // What a node answers about a transaction: its id is the view and the place in the ledger, such as 2.15. Committed and
 // Invalid are final, and no two nodes ever contradict each other there.
 
-import type { Ledger } from './ledger.ts';
+import { leafOf, type Ledger } from './ledger.ts';
 import { hashOfPair, type PathStep } from './merkle.ts';
 import type { Signature } from './messages.ts';
 import { isSignatureOf } from './signing.ts';
@@ -25,6 +25,8 @@ export function statusOf({ view, seqno }: TransactionId, ledger: Ledger): Transa
 /** Proves that a transaction is committed: its hash leads by a path to a root that a node has signed. */
 export type Receipt = {
   readonly transaction_id: string;
+  /** The entry of the ledger, as the JSON text that was hashed. */
+  readonly entry: string;
   readonly leaf: string;
   readonly path: readonly PathStep[];
   readonly signature: Signature;
@@ -38,6 +40,7 @@ export function receiptOf({ view, seqno }: TransactionId, ledger: Ledger): Recei
     if (signature === undefined) continue;
     return {
       transaction_id: `${view}.${seqno}`,
+      entry: JSON.stringify(ledger.entries.at(seqno)),
       leaf: ledger.tree.levels[0]?.[seqno - 1] ?? '',
       path: ledger.tree.path(seqno - 1, index - 1),
       signature,
@@ -47,11 +50,11 @@ export function receiptOf({ view, seqno }: TransactionId, ledger: Ledger): Recei
 }
 
 /** Returns what is wrong with a receipt, or null. */
-export function faultOf({ leaf, path, signature }: Receipt): 'path' | 'signature' | null {
+export function faultOf({ transaction_id: id, entry, leaf, path, signature }: Receipt): 'path' | 'signature' | null {
   const root = path.reduce(
     (hash, step) => (step.side === 'left' ? hashOfPair(step.hash, hash) : hashOfPair(hash, step.hash)),
     leaf,
   );
-  if (root !== signature.root) return 'path';
+  if (leaf !== leafOf(id, entry) || root !== signature.root) return 'path';
   return isSignatureOf(signature.root, signature.signature, signature.key) ? null : 'signature';
 }

@@ -18,10 +18,11 @@ const isHash = (value: Json | undefined): boolean => typeof value === 'string' &
 
 function isReceipt(json: unknown): json is Receipt {
   if (!isFields(json)) return false;
-  const { transaction_id: id, leaf, path, signature } = json;
+  const { transaction_id: id, entry, leaf, path, signature } = json;
   const signed = fieldsOf(signature);
   return (
     typeof id === 'string' &&
+    typeof entry === 'string' &&
     isHash(leaf) &&
     Array.isArray(path) &&
     (path as readonly Json[]).every((step) => {
