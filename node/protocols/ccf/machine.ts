@@ -1,10 +1,12 @@
 // One CCF node in the lab: the consensus with timers, signatures and clients. The node keeps nothing on disk, because
 // its identity ends with its process: whoever replaces it joins as a new node.
 
+import { assert } from '../../assert.ts';
 import type { Command, CommandId, Env, Json, Machine, NodeId, Reconfigure, Route, Status } from '../../contract.ts';
 import { CommandIndex } from '../../kit/command-index.ts';
 import { CLOCK_RESOLUTION_MS, Consensus } from './consensus.ts';
 import type { ConsensusHost } from './host.ts';
+import { Invariants } from './invariants.ts';
 import { type ConsensusMessage, type Entry, readMessage } from './messages.ts';
 import { type Options, settingsOf, timeOf } from './options.ts';
 import { type Identity, isSignatureOf, newIdentity, signatureOf } from './signing.ts';
@@ -12,11 +14,13 @@ import { receiptOf, statusOf, transactionIdOf } from './transactions.ts';
 
 /** Room for the fields around the entries of a message. */
 const ENVELOPE_BYTES = 512;
+
 export class CcfNode implements Machine<Json, never>, ConsensusHost {
   readonly env: Env<Json, never, Options>;
   readonly consensus: Consensus;
   readonly identity: Identity;
   readonly mostBytes: number;
+  readonly invariants = new Invariants();
   /** The first key with which each node has signed: a process keeps its key. */
   keys = new Map<NodeId, string>();
   /** Nodes that have asked to join, and are no members yet. */
@@ -172,6 +176,8 @@ export class CcfNode implements Machine<Json, never>, ConsensusHost {
 
   turn(): void {
     const { consensus } = this;
+    const violation = this.invariants.violationOf(consensus);
+    assert(violation === null, () => `${this.self} ${violation}`);
     if (this.timedRole !== consensus.role) {
       this.timedRole = consensus.role;
       this.setTick();

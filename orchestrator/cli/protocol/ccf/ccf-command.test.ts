@@ -59,6 +59,7 @@ this line is not read`;
     ['emit_signature,2\nassert_state_sync', '2: the last entry of node 1 is 4, and that of node 0 is 5'],
     ['emit_signature,7', '1: no node leads in view 7'],
     ['dance,1', '1: there is no command "dance"'],
+    ['dispatch_al', 'did you mean dispatch_all?'],
     ['constructor', '1: there is no command "constructor"'],
     ['replicate,2', '1: replicate takes 2 arguments, not 1'],
     ['periodic_all,soon', '1: "soon" is no number'],
@@ -80,6 +81,8 @@ this line is not read`;
       stdout: expect.stringContaining('FAILED  false:12: node 0 has committed') as string,
     });
     expect((await play('wrong')).code).toBe(3);
+    writeFileSync(join(folder, 'empty'), '# nothing\n');
+    expect(await play('empty')).toMatchObject({ code: 3, stdout: expect.stringContaining('start_node,0') as string });
     expect((await play('none')).code).toBe(3);
   });
 });

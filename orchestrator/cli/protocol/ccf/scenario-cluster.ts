@@ -5,10 +5,17 @@ import type { NodeId } from '../../../../node/contract.ts';
 import { randomStream } from '../../../../node/kit/random.ts';
 import { Consensus } from '../../../../node/protocols/ccf/consensus.ts';
 import type { ConsensusHost } from '../../../../node/protocols/ccf/host.ts';
+import { Invariants } from '../../../../node/protocols/ccf/invariants.ts';
 import type { ConsensusMessage, Entry } from '../../../../node/protocols/ccf/messages.ts';
 
 type Letter = { readonly to: NodeId; readonly message: ConsensusMessage };
-export type ScenarioNode = { readonly id: NodeId; readonly consensus: Consensus; outbox: Letter[]; nowMs: number };
+export type ScenarioNode = {
+  readonly id: NodeId;
+  readonly consensus: Consensus;
+  readonly invariants: Invariants;
+  outbox: Letter[];
+  nowMs: number;
+};
 
 /** The periods that scenario files count on: 10 moves a heartbeat, 100 an election. */
 const TIMES = { messageTimeoutMs: 10, electionTimeoutMs: 100 };
@@ -54,7 +61,13 @@ export class ScenarioCluster {
       rolledBack: () => undefined,
     };
     const settings = { ...TIMES, preVote: this.preVote, checkQuorum: true, mostBytes: Infinity, firstBatch: 0 };
-    const node: ScenarioNode = { id, consensus: new Consensus(host, settings), outbox: [], nowMs: 0 };
+    const node: ScenarioNode = {
+      id,
+      consensus: new Consensus(host, settings),
+      invariants: new Invariants(),
+      outbox: [],
+      nowMs: 0,
+    };
     node.consensus.startTicking();
     this.nodes = new Map([...this.nodes, [id, node] as const].sort(([a], [b]) => (a < b ? -1 : 1)));
     return node;
@@ -149,6 +162,15 @@ export class ScenarioCluster {
               `${wanted.find(([name]) => name === what)?.[1]}`,
         ),
     );
+  }
+
+  /** Returns the first invariant of a node that does not hold, or null. */
+  violation(): string | null {
+    for (const { id, consensus, invariants } of this.all) {
+      const violation = invariants.violationOf(consensus);
+      if (violation !== null) return `node ${id} ${violation}`;
+    }
+    return null;
   }
 
   /** Whether what this node has committed is on a majority of each committed configuration in force. */

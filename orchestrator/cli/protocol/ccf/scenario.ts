@@ -1,9 +1,10 @@
 // Plays a scenario file of CCF: one command per line, its arguments separated by commas. After each command that
-// changes something, whatever a node has committed has to be on a majority; at the end, all nodes have to agree within
-// a while.
+// changes something, whatever a node has committed has to be on a majority, and each node has to keep its
+// invariants; at the end, all nodes have to agree within a while.
 
 import type { NodeId } from '../../../../node/contract.ts';
 import { randomStream } from '../../../../node/kit/random.ts';
+import { didYouMean } from '../../../format/suggest.ts';
 import { entryOf, ScenarioCluster, signatureOf } from './scenario-cluster.ts';
 import type { ScenarioNode } from './scenario-cluster.ts';
 
@@ -332,6 +333,12 @@ class Player {
       this.fail(`node ${unsafe.id} has committed ${unsafe.consensus.ledger.commitIndex}, which no majority has`);
   }
 
+  checkInvariants(): void {
+    this.checkCommits(this.cluster.all);
+    const violation = this.cluster.violation();
+    if (violation !== null) this.fail(violation);
+  }
+
   checkSync(nodes: readonly ScenarioNode[]): void {
     const differences = this.cluster.differences(nodes);
     if (differences.length > 0) this.fail(differences.join('; '));
@@ -375,14 +382,17 @@ export function playScenario(text: string, preVote = false): Played {
     if (name.startsWith('====')) break;
     if (name === '') continue;
     const command =
-      (Object.hasOwn(COMMANDS, name) ? COMMANDS[name] : undefined) ?? player.refuse(`there is no command "${name}"`);
+      (Object.hasOwn(COMMANDS, name) ? COMMANDS[name] : undefined) ??
+      player.refuse(`there is no command "${name}": ${didYouMean(name, Object.keys(COMMANDS))}`);
     const [least, most] = command.args;
     if (args.length < least || args.length > most)
       player.refuse(`${name} takes ${least === most ? least : `at least ${least}`} arguments, not ${args.length}`);
     command.run(player, ...args);
     commands++;
-    if (command.looks !== true) player.checkCommits(player.cluster.all);
+    if (command.looks !== true) player.checkInvariants();
   }
+  if (player.cluster.nodes.size === 0) player.refuse('no node is started: begin with a line such as start_node,0');
   player.loopUntilSync(MOST_SYNC_ROUNDS);
+  player.checkInvariants();
   return { commands, printed: player.printed };
 }
