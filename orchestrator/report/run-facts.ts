@@ -39,7 +39,10 @@ export function leaderSentences(groups: readonly Group[]): readonly string[] {
     const text = new Set(leaders.map(({ node }) => node)).size > 1 ? severalLeaders(leaders) : oneLeader(leader);
     said.set(text, [...(said.get(text) ?? []), label]);
   }
-  return [...said].map(([text, labels]) => `Leader of ${labels.join(' and ')}: ${text}.`);
+  return [...said].map(([text, labels]) => {
+    const whose = labels.length > 2 && labels.length === groups.length ? 'all' : labels.join(' and ');
+    return `Leader of ${whose}: ${text}.`;
+  });
 }
 
 function oneLeader({ node, region, chosenBy, optimumMs, best }: RunLeader): string {

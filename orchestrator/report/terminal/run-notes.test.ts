@@ -19,6 +19,11 @@ const OUTAGE = {
   forks: false,
   bound: '=',
 } as const;
+const CRASH = {
+  atMs: 0,
+  fault: { name: 'crash', index: 0, phase: 'begin' },
+  action: { type: 'crash', node: 'n1', disk: 'keep' },
+} as const;
 const ROW = {
   entry: 'n1',
   leader: 'n1',
@@ -64,7 +69,9 @@ describe('what nobody may miss', () => {
   test('explains the marks that the table shows, and no others', () => {
     expect(notes([summary({}, {})])).toEqual(['']);
     const marked = { 'steady.p99': ms(5, { uncertain: true }), outage: ms(9, { bound: '>' }) };
-    expect(notes([summary({}, marked)])).toMatchInlineSnapshot(`
+    const hidden = [summary({}, { 'optimum.ratio': ms(1, { uncertain: true }) })];
+    expect([notes(hidden, 100), notes(hidden, 60)]).toEqual([['*        rough: too few samples'], ['']]);
+    expect(notes([summary({ schedule: [CRASH] }, marked)])).toMatchInlineSnapshot(`
       [
         ">        at least so much: an answer or a commit never came",
         "*        rough: too few samples",

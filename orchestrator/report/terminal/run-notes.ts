@@ -1,18 +1,20 @@
 // What nobody may miss below the table of `lab run`: violated claims, findings, why a run is invalid, missed
 // thresholds, warnings, nodes that take no part, and what the marks in the table mean.
 
-import { groupsOf, type Group } from '../../format/groups.ts';
+import { groupsOf, type Group, planOf } from '../../format/groups.ts';
 import { counted, wrapped } from '../../format/text.ts';
 import { isViolation } from '../../judge.ts';
 import type { Summary } from '../../kinds.ts';
 import { shownRuns } from '../../studies/excluded-runs.ts';
-import { SHOWN_FIGURES } from './run-table.ts';
+import { shownFigures } from './run-table.ts';
 
 /** explained: with what the marks in the table mean. */
 export function renderNotes(summaries: readonly Summary[], width: number, explained = true): string {
   const groups = groupsOf(summaries);
   const lines = [...groups.flatMap(verdictLines), ...groups.flatMap(measurementLines), ...warningLines(groups)];
-  return [...new Set([...lines, ...(explained ? legend(groups) : [])])].map((line) => wrapped(line, width)).join('\n');
+  return [...new Set([...lines, ...(explained ? legend(groups, width) : [])])]
+    .map((line) => wrapped(line, width))
+    .join('\n');
 }
 
 /** 'raft on sim, run 2'. */
@@ -67,10 +69,11 @@ function warningLines(groups: readonly Group[]): readonly string[] {
   );
 }
 
-function legend(groups: readonly Group[]): readonly string[] {
+function legend(groups: readonly Group[], width: number): readonly string[] {
+  const names = shownFigures(groups.map(planOf), width);
   const shown = groups.filter(({ runs }) => !runs.some(({ verdicts }) => verdicts.some(isViolation)));
   const figures = shown.flatMap(({ runs }) =>
-    shownRuns(runs).flatMap(({ metrics }) => SHOWN_FIGURES.flatMap((name) => metrics[name] ?? [])),
+    shownRuns(runs).flatMap(({ metrics }) => names.flatMap((name) => metrics[name] ?? [])),
   );
   return [
     ...(figures.some(({ bound }) => bound === '>')

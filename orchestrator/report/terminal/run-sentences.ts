@@ -11,6 +11,11 @@ import { changesOfLeader, leaderSentences, readsApart } from '../run-facts.ts';
 const MOST_SENTENCES = 6;
 /** An outage is worth a sentence where it exceeds this many times the longest ordinary gap between commits. */
 const OUTAGE_FACTOR = 1.5;
+const NOUNS: { readonly [fault: string]: string } = {
+  'transfer-leader': 'hand-over',
+  'isolate-leader': 'isolation',
+  'replace-node': 'replacement',
+};
 
 export function sentencesOf(summaries: readonly Summary[]): readonly string[] {
   const counted = countedRuns(summaries);
@@ -54,8 +59,9 @@ function worstOutage({ runs }: Group): string {
   const middle = lowerMedian([...worst].sort((a, b) => a.outageMs - b.outageMs));
   if (middle === undefined) return '';
   const { outageMs, steadyMs, fault, nodes } = middle;
-  const name = fault === 'transfer-leader' ? 'hand-over' : fault;
-  const cause = `the ${name}${nodes.length === 1 ? ` of ${nodes[0]}` : ''}`;
+  // A replacement may begin at the spare, which is not the node that leaves.
+  const whose = fault === 'replace-node' ? ' of a node' : nodes.length === 1 ? ` of ${nodes[0]}` : '';
+  const cause = `the ${NOUNS[fault] ?? fault}${whose}`;
   return outageMs > OUTAGE_FACTOR * (steadyMs ?? 0)
     ? `; ${cause} stopped it for ${duration(outageMs)}`
     : `; ${cause} did not stop it`;

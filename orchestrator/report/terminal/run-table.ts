@@ -13,15 +13,13 @@ import { shownRuns, violatedClaims } from '../../studies/excluded-runs.ts';
 
 type Column = {
   readonly head: readonly [string, string];
+  readonly figure?: string;
   readonly width: number;
   readonly align: 'left' | 'right';
   /** Columns with a higher number go first where the terminal is too narrow; those with 0 always stay. */
   readonly expendable: number;
   readonly cell: (runs: readonly Summary[]) => string;
 };
-
-/** The figures whose marks the notes below the table explain. */
-export const SHOWN_FIGURES = ['steady.p50', 'steady.p99', 'optimum.ratio', 'outage'] as const;
 
 const LABEL_CHARACTERS = { least: 8, most: 24 };
 const GAP = 2;
@@ -42,6 +40,7 @@ function figureColumn(
 ): Column {
   return {
     head,
+    figure: name,
     width: Math.max(6, ...head.map(({ length }) => length)),
     align: 'right',
     expendable,
@@ -93,7 +92,8 @@ export type RunTable = {
   readonly rows: (summaries: readonly Summary[]) => string;
 };
 
-export function runTable(plans: readonly Plan[], width: number): RunTable {
+/** The columns that fit, and the widths of the two before them and of all together. */
+function fitted(plans: readonly Plan[], width: number) {
   const columns = columnsFor(plans);
   const where = Math.max(
     'on'.length,
@@ -110,6 +110,16 @@ export function runTable(plans: readonly Plan[], width: number): RunTable {
     shown = shown.filter(({ expendable }) => expendable !== first);
   }
   const label = Math.max(LABEL_CHARACTERS.least, Math.min(wanted, wanted - (total(shown, wanted) - width)));
+  return { shown, label, where, total: total(shown, label) };
+}
+
+/** The figures whose marks the notes below the table explain. */
+export function shownFigures(plans: readonly Plan[], width: number): readonly string[] {
+  return fitted(plans, width).shown.flatMap(({ figure }) => figure ?? []);
+}
+
+export function runTable(plans: readonly Plan[], width: number): RunTable {
+  const { shown, label, where, total } = fitted(plans, width);
   const layout = [{ width: label, align: 'left' as const }, { width: where, align: 'left' as const }, ...shown];
   const heads = [0, 1].map((line) =>
     inColumns(
@@ -118,7 +128,7 @@ export function runTable(plans: readonly Plan[], width: number): RunTable {
     ),
   );
   return {
-    head: [...heads.flat(), '─'.repeat(total(shown, label))].join('\n'),
+    head: [...heads.flat(), '─'.repeat(total)].join('\n'),
     rows: (summaries) =>
       groupsOf(summaries)
         .flatMap((group) => inColumns(cellsOf(group, plans, shown, label), layout))
