@@ -82,6 +82,8 @@ export type Plan = {
   readonly leaderDrawn?: true;
   /** Reads cost something else than writes, so tables show both. */
   readonly readsDiffer?: true;
+  /** A node that has ended never returns. */
+  readonly restartable?: false;
   /** Rows and columns are the ids of the nodes and the regions of the clients. */
   readonly links: LinkMatrix;
   /** How the links change over time without any fault. entries: what it was made of, in words. */

@@ -9,7 +9,7 @@ import { warningsOfLostDisks } from '../faults/forgotten-votes.ts';
 import { fixedNodes } from '../faults/selector.ts';
 import { selectorsOf } from '../faults/targets.ts';
 import { didYouMean } from '../format/suggest.ts';
-import type { Action, Fault, Plan } from '../kinds.ts';
+import type { Action, Fault, Plan, Selector } from '../kinds.ts';
 import { membersOf } from '../members.ts';
 import { missedBy } from '../systems/faults.ts';
 import type { SystemSpec } from '../systems/spec.ts';
@@ -38,7 +38,7 @@ export type FaultContext = {
 /** The protocol that will meet the faults. */
 export type ProtocolTraits = Pick<
   ResolvedOptions,
-  'leadership' | 'reconfigurable' | 'survivesLostDisk' | 'transfersLeadership' | 'learners'
+  'leadership' | 'reconfigurable' | 'restartable' | 'survivesLostDisk' | 'transfersLeadership' | 'learners'
 > & {
   readonly label: string;
   /** A system of others, which only some faults strike. */
@@ -174,6 +174,8 @@ function checkAction(action: Action, name: string, path: Path, context: FaultCon
       'leave the fault out, or choose protocols that are reconfigurable',
     );
   }
+  if (action.type === 'reconfigure' && action.add.length === 0 && action.remove.includes('all'))
+    fail(document, path, 'no member would be left', 'name one node, such as n1 or leader');
   if (action.type === 'reconfigure' && action.learn !== undefined && !protocol.learners)
     fail(document, path, `${protocol.label} has no learners`, 'leave learner out, or choose protocols that have them');
   if (action.type === 'transfer' && !protocol.transfersLeadership)
@@ -230,6 +232,17 @@ function actionsOf(
   return actions;
 }
 
+/** Under its old id, a node that keeps nothing on a disk would vote twice. A spare may start: it has no past. */
+function withoutRestarts(actions: ReturnType<Fault['actions']>, { nodes }: FaultContext): ReturnType<Fault['actions']> {
+  const isSpare = (node: Selector) =>
+    node === 'spare' || node === 'learner' || nodes.some(({ id, joining }) => id === node && joining === true);
+  return actions.filter(
+    ({ action }, position) =>
+      action.type !== 'restart' &&
+      (action.type !== 'start' || (isSpare(action.node) && (position === 0 || action.node === 'spare'))),
+  );
+}
+
 export function scheduleOf(
   choices: readonly FaultChoice[],
   context: FaultContext,
@@ -240,7 +253,13 @@ export function scheduleOf(
   const warnings: string[] = [];
   const entries = choices.flatMap((choice, index) => {
     const { name, atMs, fixed } = choice;
-    const actions = actionsOf(choice, index, context, seed);
+    const asked = actionsOf(choice, index, context, seed);
+    const actions = protocol.restartable ? asked : withoutRestarts(asked, context);
+    const never = `nodes of ${protocol.label} never restart`;
+    if (actions.length === 0)
+      fail(context.document, ['faults', index, name], never, 'replace-node lets a new node take the place of one');
+    if (actions.length < asked.length)
+      warnings.push(`${name} at ${atMs / 1000}s: ${never}, so it stays down; replace-node lets a new one join`);
     const startMs = context.warmupMs + atMs + (fixed ? 0 : shiftMs);
     const lastMs = startMs + Math.max(...actions.map(({ afterMs }) => afterMs));
     if (lastMs > context.warmupMs + context.measureMs)

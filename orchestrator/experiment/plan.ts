@@ -224,6 +224,7 @@ function planOf(
     leader: resolved.leader,
     ...(resolved.leaderDrawn === undefined ? {} : { leaderDrawn: resolved.leaderDrawn }),
     ...(resolved.readsDiffer ? { readsDiffer: true } : {}),
+    ...(resolved.restartable ? {} : { restartable: false }),
     links,
     ...(linkSchedule === undefined ? {} : { linkSchedule }),
     network: { profile: profile.name, source: sourceOf(profile) },

@@ -57,6 +57,7 @@ export type ResolvedOptions = {
   readonly leaderDrawn?: true;
   readonly leadership: Leadership;
   readonly reconfigurable: boolean;
+  readonly restartable: boolean;
   readonly survivesLostDisk: boolean;
   readonly transfersLeadership: boolean;
   readonly learners: boolean;
@@ -140,6 +141,7 @@ export function resolveOptions(
     leader,
     leadership,
     reconfigurable,
+    restartable: protocol.restartable !== false,
     survivesLostDisk: survivesLostDisk(protocol, options),
     transfersLeadership: transfersLeadership(protocol, options),
     learners: protocol.learners ?? false,

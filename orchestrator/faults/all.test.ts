@@ -346,3 +346,28 @@ test('a load factor is refused where the loop is closed', () => {
     /closed loop, which has no rate to change \| give load\.rate a value/,
   );
 });
+
+describe('a protocol whose nodes never restart', () => {
+  const ccf = { protocol: 'ccf', more: 'spares: 1\n' };
+  const typesOf = (fault: string) => planOf(fault, ccf).schedule.map(({ action }) => action.type);
+
+  test('leaves them down, and says so', () => {
+    expect(typesOf('crash: leader, for: 2s')).toEqual(['crash']);
+    expect(typesOf('stop: n6, for: 2s')).toEqual(['stop']);
+    expect(planOf('crash: leader, for: 2s', ccf)).toMatchObject({
+      restartable: false,
+      warnings: [expect.stringContaining('crash at 0s: nodes of ccf never restart, so it stays down')],
+    });
+    for (const fault of ['restart: n1', 'start: n1'])
+      expect(refusalOf(fault, ccf)).toMatch(/nodes of ccf never restart \| replace-node/);
+  });
+
+  test('still starts spares', () => {
+    expect(typesOf('add-node: n6')).toEqual(['start', 'reconfigure']);
+    expect(typesOf('replace-node: n1, dead-for: 1s')).toEqual(['crash', 'start', 'reconfigure']);
+  });
+});
+
+test('the removal of all members is refused', () => {
+  expect(refusalOf('remove-node: all')).toMatch(/remove-node: no member would be left \| name one node/);
+});

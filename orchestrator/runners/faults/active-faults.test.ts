@@ -4,8 +4,9 @@ import { expect, test } from 'vitest';
 import type { Action, LabEvent } from '../../kinds.ts';
 import { ActiveFaults } from './active-faults.ts';
 
-function after(...actions: readonly Action[]): ActiveFaults {
-  const active = new ActiveFaults();
+const after = (...actions: readonly Action[]) => observing(new ActiveFaults(), actions);
+
+function observing(active: ActiveFaults, actions: readonly Action[]): ActiveFaults {
   actions.forEach((action, sequence) => {
     const at = { atMs: sequence, node: 'lab', life: 0, sequence } as const;
     active.observe({
@@ -43,4 +44,8 @@ test.each<[string, readonly Action[], readonly Action[]]>([
 ])('%s', (_, actions, undo) => {
   expect(after(...actions).undo()).toEqual(undo);
   expect(after(...actions).rows()).toHaveLength(undo.length > 0 ? 1 : 0);
+});
+
+test('nothing starts a node again where nodes never restart', () => {
+  expect(observing(new ActiveFaults(false), [failing, stop]).undo()).toEqual([repaired]);
 });

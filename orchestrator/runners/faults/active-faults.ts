@@ -107,7 +107,13 @@ export class ActiveFaults {
   /** Who leaves with each change of membership, by the id of its command; and who has left. */
   readonly #changes = new Map<string, readonly NodeId[]>();
   readonly #left = new Set<NodeId>();
+  readonly #restartable: boolean;
   #index = 0;
+
+  /** restartable: false where a node that has ended never returns, so that nothing undoes its end. */
+  constructor(restartable = true) {
+    this.#restartable = restartable;
+  }
 
   observe(event: LabEvent): void {
     if (event.type === 'fault' && event.phase === 'begin') {
@@ -127,7 +133,7 @@ export class ActiveFaults {
         event.action,
         event.nodes.filter((node) => !this.#left.has(node)),
       ))
-        this.#undo.set(key, { index: this.#index, action });
+        if (this.#restartable || !key.startsWith('up ')) this.#undo.set(key, { index: this.#index, action });
     }
   }
 

@@ -43,7 +43,7 @@ export class LiveCluster {
   readonly #links: LinkControl;
   readonly #faults: FaultSchedule;
   readonly #now: () => number;
-  readonly #activeFaults = new ActiveFaults();
+  readonly #activeFaults: ActiveFaults;
   readonly #ended = new AbortController();
   /** Aborted by heal(), which cancels the later steps of active faults. */
   #unhealed = new AbortController();
@@ -78,6 +78,7 @@ export class LiveCluster {
   private constructor(parts: LiveClusterParts, plan: Plan, cluster: Cluster, now: () => number) {
     this.plan = plan;
     this.#parts = parts;
+    this.#activeFaults = new ActiveFaults(plan.restartable);
     this.#cluster = cluster;
     this.#now = now;
     this.#links = parts.shaper.open({ seed: plan.seed, now, failed: (error) => this.say(String(error)) });
@@ -176,7 +177,9 @@ export class LiveCluster {
       throw new LabError(
         'not-supported',
         `lab fault ${words.join(' ')}: the members were not changed: ${reply.outcome === 'ok' ? '' : reply.reason}`,
-        'lab status shows which are up and who leads; a change needs a majority, and they are made one at a time',
+        reply.outcome !== 'ok' && reply.reason === 'malformed'
+          ? 'only members can leave, only others can join, and one member has to stay; lab status shows them'
+          : 'lab status shows which are up and who leads; a change needs a majority, and they are made one at a time',
       );
     const row = this.#activeFaults.rowOf(index);
     const nodes = row?.nodes ?? [];
