@@ -2,12 +2,12 @@
 // thresholds, warnings, nodes that take no part, and what the marks in the table mean.
 
 import { formatMs } from '../../format/figures.ts';
-import { groupsOf, type Group } from '../../format/groups.ts';
+import { groupsOf, type Group, planOf } from '../../format/groups.ts';
 import { counted, wrapped } from '../../format/text.ts';
 import { isViolation } from '../../judge.ts';
 import type { Summary } from '../../kinds.ts';
 import { shownRuns } from '../../studies/excluded-runs.ts';
-import { SHOWN_FIGURES } from './run-table.ts';
+import { shownFigures } from './run-table.ts';
 
 /** explained: with what the marks in the table mean. */
 export function renderNotes(summaries: readonly Summary[], width: number, explained = true): string {
@@ -18,7 +18,9 @@ export function renderNotes(summaries: readonly Summary[], width: number, explai
     ...warningLines(groups),
     ...machineLines(summaries),
   ];
-  return [...new Set([...lines, ...(explained ? legend(groups) : [])])].map((line) => wrapped(line, width)).join('\n');
+  return [...new Set([...lines, ...(explained ? legend(groups, width) : [])])]
+    .map((line) => wrapped(line, width))
+    .join('\n');
 }
 
 /** 'raft on sim, run 2'. */
@@ -89,10 +91,11 @@ function machineLines(summaries: readonly Summary[]): readonly string[] {
   return [`machines ${places.join(', ')}; clocks agree within ${formatMs(boundMs)} ms${faults}`];
 }
 
-function legend(groups: readonly Group[]): readonly string[] {
+function legend(groups: readonly Group[], width: number): readonly string[] {
+  const names = shownFigures(groups.map(planOf), width);
   const shown = groups.filter(({ runs }) => !runs.some(({ verdicts }) => verdicts.some(isViolation)));
   const figures = shown.flatMap(({ runs }) =>
-    shownRuns(runs).flatMap(({ metrics }) => SHOWN_FIGURES.flatMap((name) => metrics[name] ?? [])),
+    shownRuns(runs).flatMap(({ metrics }) => names.flatMap((name) => metrics[name] ?? [])),
   );
   return [
     ...(figures.some(({ bound }) => bound === '>')
