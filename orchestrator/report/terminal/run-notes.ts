@@ -1,18 +1,26 @@
 // What nobody may miss below the table of `lab run`: violated claims, findings, why a run is invalid, missed
 // thresholds, warnings, nodes that take no part, and what the marks in the table mean.
 
-import { groupsOf, type Group } from '../../format/groups.ts';
+import { formatMs } from '../../format/figures.ts';
+import { groupsOf, type Group, planOf } from '../../format/groups.ts';
 import { counted, wrapped } from '../../format/text.ts';
 import { isViolation } from '../../judge.ts';
 import type { Summary } from '../../kinds.ts';
 import { shownRuns } from '../../studies/excluded-runs.ts';
-import { SHOWN_FIGURES } from './run-table.ts';
+import { shownFigures } from './run-table.ts';
 
 /** explained: with what the marks in the table mean. */
 export function renderNotes(summaries: readonly Summary[], width: number, explained = true): string {
   const groups = groupsOf(summaries);
-  const lines = [...groups.flatMap(verdictLines), ...groups.flatMap(measurementLines), ...warningLines(groups)];
-  return [...new Set([...lines, ...(explained ? legend(groups) : [])])].map((line) => wrapped(line, width)).join('\n');
+  const lines = [
+    ...groups.flatMap(verdictLines),
+    ...groups.flatMap(measurementLines),
+    ...warningLines(groups),
+    ...machineLines(summaries),
+  ];
+  return [...new Set([...lines, ...(explained ? legend(groups, width) : [])])]
+    .map((line) => wrapped(line, width))
+    .join('\n');
 }
 
 /** 'raft on sim, run 2'. */
@@ -67,10 +75,27 @@ function warningLines(groups: readonly Group[]): readonly string[] {
   );
 }
 
-function legend(groups: readonly Group[]): readonly string[] {
+/** One line for all runs, with the worst of each figure. */
+function machineLines(summaries: readonly Summary[]): readonly string[] {
+  const rows = summaries.flatMap(({ machines }) => machines ?? []);
+  if (rows.length === 0) return [];
+  const places = [...new Set(rows.map(({ name }) => name))].map((name) => {
+    const own = rows.filter((row) => row.name === name);
+    const busy = own.flatMap(({ busyPct }) => busyPct?.mean ?? []);
+    const hosts = [...new Set(own.flatMap(({ hosts }) => hosts))].join(' ');
+    return `${name} (${hosts}${busy.length === 0 ? '' : `, ${Math.round(Math.max(...busy))} % busy`})`;
+  });
+  const boundMs = Math.max(...summaries.map(({ certificate }) => certificate?.clockBoundMs ?? 0));
+  const late = rows.flatMap(({ lateMs }) => lateMs ?? []);
+  const faults = late.length === 0 ? '' : `; faults took effect within ${formatMs(Math.max(...late))} ms`;
+  return [`machines ${places.join(', ')}; clocks agree within ${formatMs(boundMs)} ms${faults}`];
+}
+
+function legend(groups: readonly Group[], width: number): readonly string[] {
+  const names = shownFigures(groups.map(planOf), width);
   const shown = groups.filter(({ runs }) => !runs.some(({ verdicts }) => verdicts.some(isViolation)));
   const figures = shown.flatMap(({ runs }) =>
-    shownRuns(runs).flatMap(({ metrics }) => SHOWN_FIGURES.flatMap((name) => metrics[name] ?? [])),
+    shownRuns(runs).flatMap(({ metrics }) => names.flatMap((name) => metrics[name] ?? [])),
   );
   return [
     ...(figures.some(({ bound }) => bound === '>')

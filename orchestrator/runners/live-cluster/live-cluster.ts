@@ -12,6 +12,7 @@ import { faultInWords } from '../../format/fault-words.ts';
 import type { Action, LabEvent, Plan } from '../../kinds.ts';
 import { membersOf } from '../../members.ts';
 import type { Cluster, ClusterSetup } from '../cluster/cluster.ts';
+import { FaultActions } from '../faults/actions.ts';
 import { ActiveFaults, type FaultRow } from '../faults/active-faults.ts';
 import { FaultSchedule } from '../faults/nemesis.ts';
 import { type Child, endWithin, startChild } from '../processes/children.ts';
@@ -43,7 +44,7 @@ export class LiveCluster {
   readonly #links: LinkControl;
   readonly #faults: FaultSchedule;
   readonly #now: () => number;
-  readonly #activeFaults = new ActiveFaults();
+  readonly #activeFaults: ActiveFaults;
   readonly #ended = new AbortController();
   /** Aborted by heal(), which cancels the later steps of active faults. */
   #unhealed = new AbortController();
@@ -78,6 +79,7 @@ export class LiveCluster {
   private constructor(parts: LiveClusterParts, plan: Plan, cluster: Cluster, now: () => number) {
     this.plan = plan;
     this.#parts = parts;
+    this.#activeFaults = new ActiveFaults(plan.restartable);
     this.#cluster = cluster;
     this.#now = now;
     this.#links = parts.shaper.open({ seed: plan.seed, now, failed: (error) => this.say(String(error)) });
@@ -88,11 +90,10 @@ export class LiveCluster {
       applied = applied.catch(() => undefined).then(() => this.#links.apply(overlays.matrix(), cluster.sites));
       return applied;
     };
-    this.#faults = new FaultSchedule(plan, cluster, {
+    const tellLoad = (line: string) => this.#tellGuard(line);
+    const actions = new FaultActions(plan, cluster, { now, overlays, applyLinks: apply, tellLoad });
+    this.#faults = new FaultSchedule(plan, cluster, actions, {
       now,
-      overlays,
-      applyLinks: apply,
-      tellLoad: (line) => this.#tellGuard(line),
       // Commands go to any node that is up, so nobody needs the members.
       membersAre: () => undefined,
       emit: (event) => this.#heard(event),
@@ -176,7 +177,9 @@ export class LiveCluster {
       throw new LabError(
         'not-supported',
         `lab fault ${words.join(' ')}: the members were not changed: ${reply.outcome === 'ok' ? '' : reply.reason}`,
-        'lab status shows which are up and who leads; a change needs a majority, and they are made one at a time',
+        reply.outcome !== 'ok' && reply.reason === 'malformed'
+          ? 'only members can leave, only others can join, and one member has to stay; lab status shows them'
+          : 'lab status shows which are up and who leads; a change needs a majority, and they are made one at a time',
       );
     const row = this.#activeFaults.rowOf(index);
     const nodes = row?.nodes ?? [];
