@@ -36,7 +36,7 @@ export const MORE_SURVIVORS: readonly Explained[] = [
     'return index > this.entries.base && index <= this.lastIndex ? this.entries.at(index) : {};',
     'index > this.entries.base',
     'index >= this.entries.base',
-    'equivalent: only committed and later entries are asked for, and the last forgotten one only as that of the snapshot',
+    'equivalent: only committed and later entries are asked for, and the last forgotten one only as a snapshot's',
   ),
   survivor(
     'raft/configurations.ts',

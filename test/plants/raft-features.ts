@@ -91,7 +91,7 @@ export const RAFT_FEATURE_PLANTS: readonly Plant[] = [
     error: 'a shortened log lacks what follows on the snapshot',
     scenario: 'snapshot-suffix',
     file: '/node/protocols/raft/log.ts',
-    from: 'return this.entries.slice(Math.max(0, index - this.base));',
+    from: 'return entries.slice(Math.max(0, index - base));',
     to: 'return [];',
   },
   {
@@ -99,7 +99,7 @@ export const RAFT_FEATURE_PLANTS: readonly Plant[] = [
     scenario: 'snapshot-matches',
     file: '/node/protocols/raft/log.ts',
     beyondHunts: 'needs a follower that has stored entries behind a snapshot and acknowledged them',
-    from: 'if (this.termAt(index) === term) this.forget(index);',
+    from: 'if (this.termAt(index) === term) this.entries.forget(index);',
     to: 'if (false) return;',
   },
   {

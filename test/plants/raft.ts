@@ -222,8 +222,8 @@ export const RAFT_PLANTS: readonly Plant[] = [
     scenario: 'truncated-configuration',
     file: '/node/protocols/raft/log.ts',
     beyondHunts: 'needs a configuration of a deposed leader that is cut off the log, and majorities that depend on it',
-    from: 'super.truncate(from); this.configurations.truncate(from);',
-    to: 'super.truncate(from);',
+    from: 'this.entries.truncate(from); this.configurations.truncate(from);',
+    to: 'this.entries.truncate(from);',
   },
   {
     error: 'a new server gets a vote before it has caught up',
