@@ -60,6 +60,7 @@ describe('a primary', () => {
     node.timer('signature');
     expect(get('app/receipt', query)).toMatchObject({ status: 200, body: query });
     expect(get('app/receipt', { transaction_id: '2.3' })?.status).toBe(404);
+    expect(get('app/tx', { transaction_id: '1.4' })?.body).toMatchObject({ status: 'Committed' });
     expect(['app/tx', 'app/receipt'].map((path) => get(path, { transaction_id: '3' })?.status)).toEqual([400, 400]);
   });
 
@@ -77,6 +78,26 @@ describe('a primary', () => {
     node.consensus.rollBack(3);
     node.commands([put('c1:1'), put('c2:1')]);
     expect(seen.placed.slice(2)).toEqual(['3 c1:1', '4 c2:1', '4 c2:1']);
+  });
+
+  test('signs what it appends in place of a signature that was dropped', () => {
+    const { node } = started('n1', ['n1', 'n2']);
+    node.message('n2', { type: 'requestVoteResponse', term: 1, voteGranted: true });
+    node.turn();
+    node.consensus.rollBack(1);
+    node.commands([put('c1:1')]);
+    node.timer('signature');
+    expect(node.consensus.ledger.committable).toEqual([3]);
+  });
+
+  test('that leaves takes commands only until it has signed that', () => {
+    const { node, seen } = started('n1', ['n1']);
+    node.message('n2', { type: 'join' });
+    node.commands([{ id: 'lab1:1', op: { type: 'reconfigure', add: ['n2'], remove: ['n1'] } }]);
+    node.commands([put('c1:1')]);
+    node.timer('signature');
+    node.commands([put('c2:1')]);
+    expect(seen.rejected).toEqual(['c2:1 not-leader']);
   });
 
   test('removes a node that nobody needs any more a second time, which deletes it', () => {
@@ -158,8 +179,10 @@ test.each<Json>([
   entriesAfter(0, [{ term: 1, command: null, nodes: [] }]),
   entriesAfter(0, [{ term: 1, command: null, retired: 'n1' }]),
   { type: 'joinResponse', status: 'RETIRED' },
-])('%j is no message', (message) => {
-  expect(readMessage(message)).toBeNull();
+])('%j is no message, and is ignored', (message) => {
+  const { node, seen } = started('n2', ['n1', 'n2', 'n3']);
+  node.message('n1', message);
+  expect([readMessage(message), seen.sent]).toEqual([null, []]);
 });
 
 test.each(['PENDING', 'TRUSTED'])('a node that asked to join may be %s', (status) => {

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { NodeId } from '../../contract.ts';
 import { Batches } from './batches.ts';
 import { Configurations } from './configurations.ts';
-import { Consensus } from './consensus.ts';
+import { CLOCK_RESOLUTION_MS, Consensus } from './consensus.ts';
 import type { ConsensusMessage, Entry } from './messages.ts';
 import { DEFAULTS, settingsOf } from './options.ts';
 import { Retirement } from './retirement.ts';
@@ -59,6 +59,10 @@ test('a configuration replaces the one before when it is committed, and stays wh
   expect(configurations.nodes).toEqual(['n2']);
 });
 
+test('without a configuration there is no quorum', () => {
+  expect(new Configurations().hasQuorum(() => true)).toBe(false);
+});
+
 describe('a retirement that was ordered at 3 and signed at 5', () => {
   const after = (step: 'committed' | 'rollBack') => (index: number) => {
     const retirement = new Retirement();
@@ -88,7 +92,44 @@ describe('a primary', () => {
     const { consensus, seen } = primary(['n1', 'n2'], 20_000);
     consensus.replicate({ term: 2, command: null });
     expect(seen.sent.at(-1)).toMatchObject({ prevIndex: 0, index: 1 });
-    expect(consensus.batches.most).toBe(99);
+    expect(consensus.batches).toMatchObject({ most: 99, bytes: 0, entries: 0 });
+  });
+
+  test('adapts the size of batches before it sends after a message timeout, which may end a little early', () => {
+    const { consensus, seen } = primary(['n1', 'n2']);
+    for (let count = 0; count < 30; count++) consensus.replicate({ term: 2, command: null });
+    seen.nowMs = 100 - CLOCK_RESOLUTION_MS;
+    consensus.tick();
+    expect(seen.sent.slice(1)).toMatchObject([{ prevIndex: 0, index: 30 }]);
+  });
+
+  test('drops nothing that is committed, and takes its retirement back with the entry that ordered it', () => {
+    const { consensus } = primary(['n1']);
+    for (const entry of [SIGNED, { term: 2, command: null, nodes: ['n2'] }]) consensus.replicate(entry);
+    consensus.rollBack(0);
+    expect([consensus.ledger.lastIndex, consensus.retirement.phase]).toEqual([2, 'Ordered']);
+    consensus.rollBack(1);
+    expect([consensus.ledger.lastIndex, consensus.retirement.phase]).toEqual([1, null]);
+  });
+
+  test('that has left for good sends neither heartbeats nor a last single entry, and leads no more', () => {
+    const { consensus, seen, acknowledge } = primary(['n1', 'n2']);
+    for (const entry of [{ term: 2, command: null, nodes: ['n2'] }, SIGNED]) consensus.replicate(entry);
+    acknowledge('n2', 2);
+    for (const entry of [{ term: 2, command: null, retired: ['n1'] }, SIGNED]) consensus.replicate(entry);
+    acknowledge('n2', 4);
+    seen.sent.length = 0;
+    for (const first of [5, 4, 3]) consensus.sendFrom('n2', first);
+    consensus.becomeLeader();
+    expect(seen.sent).toMatchObject([{ prevIndex: 2, index: 4 }]);
+    expect(consensus.role).toBe('None');
+  });
+
+  test('keeps entries without a signature when nothing is committed yet', () => {
+    const { consensus } = node();
+    consensus.append({ term: 2, command: null, nodes: ['n1', 'n2'] });
+    consensus.startNetwork();
+    expect(consensus.ledger.lastIndex).toBe(1);
   });
 
   test('tells its host of a commit once', () => {
@@ -125,11 +166,27 @@ test('a node without a configuration is no candidate', () => {
   expect([consensus.role, consensus.view]).toEqual(['None', 0]);
 });
 
-test('a candidate counts the silence of the others from its candidacy on', () => {
+test('a node campaigns one election timeout after it has begun to tick, or a little earlier', () => {
   const { consensus, seen } = node();
   consensus.configure(0, ['n1', 'n2']);
-  seen.nowMs = 5_000;
-  expect(consensus.isHeard('n2')).toBe(false);
-  consensus.becomeCandidate();
-  expect(consensus.isHeard('n2')).toBe(true);
+  seen.nowMs = 500;
+  consensus.startTicking();
+  const roles = [1_499, 1_500 - CLOCK_RESOLUTION_MS].map((nowMs) => {
+    seen.nowMs = nowMs;
+    consensus.tick();
+    return consensus.role;
+  });
+  expect(roles).toEqual(['None', 'PreVoteCandidate']);
 });
+
+test.each(['becomeCandidate', 'becomeLeader', 'becomeFollower'] as const)(
+  'the silence of the others counts anew after %s',
+  (change) => {
+    const { consensus, seen } = node();
+    consensus.configure(0, ['n1', 'n2']);
+    seen.nowMs = 5_000;
+    expect(consensus.isHeard('n2')).toBe(false);
+    consensus[change]();
+    expect(consensus.isHeard('n2')).toBe(true);
+  },
+);
