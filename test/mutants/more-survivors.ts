@@ -232,7 +232,7 @@ export const MORE_SURVIVORS: readonly Explained[] = [
     "if (again !== null) this.env.send(again.to, { type: 'fetch', ...again.fetch });",
     "if (again !== null) this.env.send(again.to, { type: 'fetch', ...again.fetch }); if (this.t…",
     'if (this.transfer.arriving === null) this.catchUp.tick(); if (again !== null) this.env.sen…',
-    'equivalent: parts are asked for again only while a state arrives, so only one of the two conditions can ' + 'hold',
+    'equivalent: parts are asked for again only while a state arrives, so only one condition can hold',
   ),
   survivor(
     'paxos/process.ts',
@@ -317,13 +317,6 @@ export const MORE_SURVIVORS: readonly Explained[] = [
     'this.commitAlone();',
     ';',
     'equivalent: a new primary has no signature of its view yet, so it commits nothing',
-  ),
-  survivor(
-    'ccf/ledger.ts',
-    'if (entry.signature !== undefined) this.committable.push(index);',
-    'if (entry.signature !== undefined) this.committable.push(index); this.tree.append(sha256(J…',
-    'this.tree.append(sha256(JSON.stringify(entry))); if (entry.signature !== undefined) this.c…',
-    'equivalent: the two extend different lists',
   ),
   survivor(
     'ccf/ledger.ts',
@@ -423,5 +416,12 @@ export const MORE_SURVIVORS: readonly Explained[] = [
     'verdicts.recall(questionOf(root, made, key), () => true);',
     ';',
     'equivalent: it only saves verifying a signature that this process has made',
+  ),
+  survivor(
+    'ccf/ledger.ts',
+    'if (entry.signature !== undefined) this.committable.push(index);',
+    'if (entry.signature !== undefined) this.committable.push(index); this.tree.append(leafOf(`…',
+    'this.tree.append(leafOf(`${entry.term}.${index}`, JSON.stringify(entry))); if (entry.signa…',
+    'equivalent: the two extend different lists',
   ),
 ];
