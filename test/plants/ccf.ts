@@ -8,6 +8,7 @@ export const CCF_PLANTS: readonly Plant[] = [
     error: 'a candidate that meets the primary of its view forgets its vote',
     scenario: 'vote-kept',
     file: '/node/protocols/ccf/consensus.ts',
+    beyondHunts: 'needs a second candidate of the same view that asks it after it has lost that primary',
     from: 'if (view > this.view) this.votedFor = null;',
     to: 'this.votedFor = null;',
   },
@@ -22,6 +23,9 @@ export const CCF_PLANTS: readonly Plant[] = [
     error: 'a backup acknowledges its whole ledger',
     scenario: 'verified-prefix',
     file: '/node/protocols/ccf/consensus.ts',
+    beyondHunts:
+      'needs a backup with signed entries of an old view behind those of a message, ' +
+      'and a majority that depends on it',
     from: "this.host.send(from, { type: 'appendEntriesResponse', term: this.view, index, success: true });",
     to:
       "this.host.send(from, { type: 'appendEntriesResponse', term: this.view, index: ledger.lastIndex, " +
@@ -38,6 +42,7 @@ export const CCF_PLANTS: readonly Plant[] = [
     error: 'a late message replaces signed entries',
     scenario: 'verified-prefix',
     file: '/node/protocols/ccf/consensus.ts',
+    beyondHunts: 'needs a second conflict with signed entries in one view',
     from: 'if (!this.isNewFollower) return;',
     to: '',
   },
@@ -45,6 +50,7 @@ export const CCF_PLANTS: readonly Plant[] = [
     error: 'an entry of an earlier view is committed by counting',
     scenario: 'old-view',
     file: '/node/protocols/ccf/consensus.ts',
+    beyondHunts: 'needs three primaries in a row, each cut off before a majority has its own signature',
     from: 'if (index !== null && ledger.termAt(index) === view) this.commit(index);',
     to: 'if (index !== null) this.commit(index);',
   },

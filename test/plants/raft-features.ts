@@ -121,6 +121,7 @@ export const RAFT_FEATURE_PLANTS: readonly Plant[] = [
     error: 'commands that a leader held back are forgotten',
     scenario: 'transfer',
     file: '/node/protocols/raft/leader.ts',
+    beyondHunts: 'no claim is violated: their clients ask again',
     from: "for (const { id } of succession.held) env.reject(id, 'not-leader', successor);",
     to: '',
   },

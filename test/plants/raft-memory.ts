@@ -43,6 +43,7 @@ export const RAFT_MEMORY_PLANTS: readonly Plant[] = [
     error: 'entries of an earlier leader wait for those of the next one',
     scenario: 'transfer',
     file: '/node/protocols/raft/server.ts',
+    beyondHunts: 'needs entries that wait behind a gap when their leader falls, and a successor whose log fits them',
     from: 'role.end(votedFor);',
     to:
       'role.end(votedFor); if (role.name === "follower") { follower.earlyEntries = role.earlyEntries; ' +
@@ -52,6 +53,7 @@ export const RAFT_MEMORY_PLANTS: readonly Plant[] = [
     error: 'acknowledgements of an earlier term count',
     scenario: 'stale-replies',
     file: '/node/protocols/raft/server.ts',
+    beyondHunts: 'needs an acknowledgement that arrives after its leader has lost entries and was elected again',
     from: "if (role.name !== 'leader' || message.term < this.votes.currentTerm) return;",
     to: "if (role.name !== 'leader') return;",
   },
@@ -59,6 +61,7 @@ export const RAFT_MEMORY_PLANTS: readonly Plant[] = [
     error: 'votes of an earlier term count',
     scenario: 'late-vote',
     file: '/node/protocols/raft/server.ts',
+    beyondHunts: 'needs a vote that is late by a whole election, and another winner in the later term',
     from: "voteGranted && role.name === 'candidate' && term === votes.currentTerm",
     to: "voteGranted && role.name === 'candidate'",
   },
@@ -66,6 +69,7 @@ export const RAFT_MEMORY_PLANTS: readonly Plant[] = [
     error: 'a server votes though it knows the leader of the term',
     scenario: 'late-vote',
     file: '/node/protocols/raft/server.ts',
+    beyondHunts: 'no safety claim is violated: the leader has a majority of that term already',
     from: 'term === votes.currentTerm && role.leader === null &&',
     to: 'term === votes.currentTerm &&',
   },
