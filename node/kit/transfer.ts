@@ -1,6 +1,8 @@
 // Moves a text that is too large for one message between nodes, in parts. The receiver asks for parts: as many at a
 // time as its window allows, another one with each that arrives, and lost ones again when its timer fires. A text is
 // known by its SHA-256, so a transfer can continue with another sender, and a damaged text is never used.
+//
+// Plug-ins may import it. The lab's own protocols use state-transfer.ts, which does not need the whole text at once.
 
 import { sha256 } from './hash.ts';
 
