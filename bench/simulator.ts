@@ -42,6 +42,7 @@ async function bench(protocol: AnyProtocol, name: string, scene: Scene): Promise
       protocol.name.padEnd(6),
       name.padEnd(42),
       `${Math.round(lastMs / 1000 / seconds).toLocaleString('en')} simulated s/s`.padStart(22),
+      `${((lastMs * 1000) / (user + system)).toFixed(1)} per s of CPU`.padStart(20),
       `${Math.round(events / seconds).toLocaleString('en')} events/s`.padStart(18),
       `${ok.toLocaleString('en')} of ${calls.length.toLocaleString('en')} commands ok`.padStart(28),
       `${Math.round((events / (user + system)) * 1e6).toLocaleString('en')} events/s of CPU`.padStart(26),
