@@ -48,6 +48,8 @@ export function panelsOf(
   widthPt: number,
 ): { readonly columns: number; readonly width: number; readonly spacing: number } {
   const spacing = 10;
+  // The last label of an axis may stand out of its panel.
+  const overhang = 5;
   const columns = Math.min(count, Math.floor(widthPt / 88));
-  return { columns, spacing, width: Math.floor((widthPt + spacing) / columns) - spacing - 1 };
+  return { columns, spacing, width: Math.floor((widthPt + spacing) / columns) - spacing - overhang };
 }
