@@ -39,10 +39,15 @@ export function leaderSentences(groups: readonly Group[]): readonly string[] {
     const text = new Set(leaders.map(({ node }) => node)).size > 1 ? severalLeaders(leaders) : oneLeader(leader);
     said.set(text, [...(said.get(text) ?? []), label]);
   }
-  return [...said].map(([text, labels]) => {
-    const whose = labels.length > 2 && labels.length === groups.length ? 'all' : labels.join(' and ');
-    return `Leader of ${whose}: ${text}.`;
-  });
+  return [...said].map(([text, labels]) => `Leader of ${listed(labels, groups)}: ${text}.`);
+}
+
+/** The set-ups of a sweep go by the name of their protocol, where all of them are meant. */
+function listed(labels: readonly string[], groups: readonly Group[]): string {
+  const protocolOf = (label: string) => label.replace(/@.*/, '');
+  const partial = new Set(groups.flatMap(({ label }) => (labels.includes(label) ? [] : protocolOf(label))));
+  const names = [...new Set(labels.map((label) => (partial.has(protocolOf(label)) ? label : protocolOf(label))))];
+  return [names.slice(0, -1).join(', '), names.at(-1)].filter((part) => part !== '').join(' and ');
 }
 
 function oneLeader({ node, region, chosenBy, optimumMs, best }: RunLeader): string {

@@ -163,6 +163,14 @@ describe('the sentences', () => {
     `);
   });
 
+  test('name the leader of a sweep once for each protocol', () => {
+    const leader = { node: 'n2', region: 'lan', chosenBy: 'seed', optimumMs: 1, best: null } as const;
+    const runs = ['raft', 'paxos', 'ccf'].flatMap((name) =>
+      [1, 2, 3].map((rate) => summary({ label: `${name}@rate=${rate}` }, {}, { leader })),
+    );
+    expect(sentencesOf(runs)).toEqual(['Leader of raft, paxos and ccf: n2 in lan, drawn by the seed.']);
+  });
+
   test('leave void figures out, and a sweep to its table', () => {
     const verdicts = [{ check: 'integrity', claim: 'validity', valid: false, because: 'x' }] as const;
     expect(sentencesOf([summary({}, {}, { verdicts })])).toEqual([]);

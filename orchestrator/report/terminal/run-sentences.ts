@@ -23,7 +23,9 @@ export function sentencesOf(summaries: readonly Summary[]): readonly string[] {
   const groups = groupsOf(counted).filter(
     ({ label }, index, all) => all.findIndex((group) => group.label === label) === index,
   );
-  return groups.length > MOST_SENTENCES ? [] : [...groups.flatMap(sentenceOf), ...leaderSentences(groups)];
+  const leaders = leaderSentences(groups);
+  if (groups.length <= MOST_SENTENCES) return [...groups.flatMap(sentenceOf), ...leaders];
+  return leaders.length <= MOST_SENTENCES ? leaders : [];
 }
 
 function sentenceOf(group: Group): readonly string[] {

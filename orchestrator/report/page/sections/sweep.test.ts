@@ -71,7 +71,7 @@ test('of many curves it names the two at the ends', () => {
   );
   expect(sentence(curves)).toBe(
     'Median latency as the load grows from 10 to 90/s: c5 rises from 100 to 500 ms, c1 stays near 100 ms; the other ' +
-      '3 lie between them.',
+      '3 change by factors between theirs.',
   );
 });
 

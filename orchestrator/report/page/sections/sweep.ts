@@ -50,7 +50,8 @@ export function sweepSentence({ axis, curves, figures: [{ title }] }: Sweep): Ht
   const clauses = named.map(
     (curve, index) => html`${index === 0 ? null : ', '}<strong>${curve.name}</strong> ${courseOf(curve, axis, to)}`,
   );
-  const others = curves.length > named.length ? `; the other ${curves.length - named.length} lie between them` : '';
+  const others =
+    curves.length > named.length ? `; the other ${curves.length - named.length} change by factors between theirs` : '';
   return html`${title} as ${axis.noun} grows from ${range}: ${clauses}${others}.`;
 }
 
