@@ -1,5 +1,5 @@
-// What CCF's specification in TLA+ demands of a single node, checked after each of its steps. What it demands of several
-// nodes together is left to the checks of a run, and to the player of scenario files.
+// What CCF's specification in TLA+ demands of a single node, checked after each of its steps. What it demands of
+// several nodes together is left to the checks of a run, and to the player of scenario files.
 
 import type { NodeId } from '../../contract.ts';
 import type { Consensus } from './consensus.ts';
