@@ -7,6 +7,7 @@ import type { LabEvent, Summary } from '../orchestrator/kinds.ts';
 import { type FarMachine, until } from './far-machine.ts';
 import { ROOT } from './tree.ts';
 
+type NearMachine = Pick<FarMachine, 'near' | 'home' | 'path'>;
 type Ended = { readonly status: number | null; readonly stdout: string; readonly stderr: string };
 export type FarLab = {
   readonly ended: Promise<Ended>;
@@ -16,10 +17,10 @@ export type FarLab = {
 };
 
 export class FarLabs {
-  readonly #machine: FarMachine;
+  readonly #machine: NearMachine;
   readonly #started: FarLab[] = [];
 
-  constructor(machine: FarMachine) {
+  constructor(machine: NearMachine) {
     this.#machine = machine;
   }
 

@@ -20,7 +20,7 @@ const WITHIN_MS = 300_000;
 const STEP_MS = 250;
 const ENV = { ...process.env, PATH: `${process.env['PATH']}:/usr/sbin:/sbin` };
 /** A server ends with the tests, however these end. */
-const BOUND = ['setpriv', '--pdeathsig', 'TERM'];
+export const BOUND = ['setpriv', '--pdeathsig', 'TERM'];
 
 /** What this machine lacks to play the two; null: nothing. */
 export function lacksFarMachine(): string | null {
@@ -38,12 +38,26 @@ export async function output([program = '', ...words]: readonly string[], cwd = 
   return (await promisify(execFile)(program, words, { cwd, env: ENV, timeout: WITHIN_MS })).stdout.trim();
 }
 
-function begin([program = '', ...words]: readonly string[]): ChildProcess {
+export function begin([program = '', ...words]: readonly string[]): ChildProcess {
   return spawn(program, words, { env: ENV, stdio: 'ignore' });
 }
 
-async function end(child: ChildProcess | null): Promise<void> {
+export async function end(child: ChildProcess | null): Promise<void> {
   if (child?.kill() === true) await once(child, 'exit');
+}
+
+/** Returns the id of a process in new namespaces, which ends with its input, and adds it to the holders. */
+export async function hold(holders: ChildProcess[], flags: readonly string[]): Promise<string> {
+  const holder = spawn('unshare', [...flags, 'sh', '-c', 'echo $$; exec cat']);
+  holders.push(holder);
+  return String(await once(holder.stdout, 'data')).trim();
+}
+
+/** All containers, volumes and networks of a daemon, whatever their labels. */
+export async function contentsOf(docker: (...words: string[]) => Promise<string>): Promise<readonly string[]> {
+  const lists = ['ps -a --format {{.Names}}', 'volume ls -q', 'network ls --format {{.Name}} --filter type=custom'];
+  const names = await Promise.all(lists.map((words) => docker(...words.split(' '))));
+  return names.flatMap((text) => text.split('\n')).filter((name) => name !== '');
 }
 
 export class FarMachine {
@@ -62,8 +76,8 @@ export class FarMachine {
 
   async open(): Promise<void> {
     mkdirSync(this.home);
-    const near = await this.#hold(['--net']);
-    const far = await this.#hold(['--net', '--mount', '--time', '--monotonic', '86400', '--fork']);
+    const near = await hold(this.#holders, ['--net']);
+    const far = await hold(this.#holders, ['--net', '--mount', '--time', '--monotonic', '86400', '--fork']);
     this.near = ['nsenter', '--target', near, '--net'];
     this.far = ['nsenter', '--target', far, '--net', '--mount', '--time'];
     await output([...this.near, ...`ip link add cable type veth peer name cable netns ${far}`.split(' ')]);
@@ -77,13 +91,6 @@ export class FarMachine {
     for (const folder of ['/run', this.home, ROOT]) await this.hide(folder);
     await Promise.all([this.#makeCertificates(), this.#startSsh()]);
     await this.startDaemon();
-  }
-
-  /** Returns the id of a process in new namespaces, which ends with its input. */
-  async #hold(flags: readonly string[]): Promise<string> {
-    const holder = spawn('unshare', [...flags, 'sh', '-c', 'echo $$; exec cat']);
-    this.#holders.push(holder);
-    return String(await once(holder.stdout, 'data')).trim();
   }
 
   async hide(folder: string): Promise<void> {
@@ -152,11 +159,8 @@ StrictModes no\nUsePAM yes\nSetEnv HOME=/run\nClientAliveInterval 20\n`,
     return output(['docker', '--host', `unix://${this.socket}`, ...words]);
   }
 
-  /** All containers, volumes and networks of the daemon, whatever their labels. */
-  async contents(): Promise<readonly string[]> {
-    const lists = ['ps -a --format {{.Names}}', 'volume ls -q', 'network ls --format {{.Name}} --filter type=custom'];
-    const names = await Promise.all(lists.map((words) => this.docker(...words.split(' '))));
-    return names.flatMap((text) => text.split('\n')).filter((name) => name !== '');
+  contents(): Promise<readonly string[]> {
+    return contentsOf((...words) => this.docker(...words));
   }
 
   /** Connections to FRAGILE fall silent, and neither end is told. */

@@ -32,14 +32,14 @@ function asWritten({ settings, nodes, document }: Environment, names: readonly s
   return machinesOf;
 }
 
-/** What the experiment does not place goes to the machine with the fewest nodes. */
+/** What the experiment does not place goes to the machine with the fewest nodes, unless that is for load alone. */
 function place(environment: Environment, names: readonly string[]): Placement {
   const written = asWritten(environment, names);
   const load = written.get(LOAD);
   const nodes = new Map([...written].flatMap(([id, [name = '']]) => (id === LOAD ? [] : [[id, name] as const])));
   const countOn = (name: string) => [...nodes.values()].filter((each) => each === name).length;
   const emptiest = (some: readonly string[]) => some.reduce((a, b) => (countOn(b) < countOn(a) ? b : a));
-  const free = names.filter((name) => load?.includes(name) !== true);
+  const free = names.filter((name) => load?.includes(name) !== true || countOn(name) > 0);
   for (const { id } of environment.nodes) if (!nodes.has(id)) nodes.set(id, emptiest(free.length > 0 ? free : names));
   const idle = names.filter((name) => countOn(name) === 0);
   return {

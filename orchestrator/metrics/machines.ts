@@ -8,7 +8,7 @@ type Event<Type> = Extract<LabEvent, { readonly type: Type }>;
 type Figures = { readonly [name: string]: Figure };
 
 /** A fault that takes effect later than this is not where the plan has it. */
-export const MOST_LATE_MS = 20;
+const MOST_LATE_MS = 20;
 /** A time between two machines is rough unless it is so many times the bound of their clocks. */
 const TIMES_THE_BOUND = 10;
 /** The figures that begin on one machine and may end on another. */

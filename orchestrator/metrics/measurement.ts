@@ -54,6 +54,7 @@ export class Measurement {
   readonly #machines: Machines;
   #clockErrorMs: number | null = null;
   #lastMs = 0;
+  #readsBack = false;
 
   constructor(plan: Plan, protocol: AnySubject, older: boolean, swap?: Swap) {
     this.#plan = plan;
@@ -133,13 +134,17 @@ export class Measurement {
       case 'machine':
       case 'effect':
         return this.#machines.observe(event);
+      case 'read-back':
+        this.#readsBack = true;
+        return;
       case 'clock':
         this.#clockErrorMs = Math.max(this.#clockErrorMs ?? 0, Math.abs(event.errorMs));
     }
   }
 
+  /** The restart before the last reads would look like a usual gap between commits. */
   #answered(event: LabEvent): void {
-    if (event.type === 'reply' && event.reply.outcome === 'ok') this.#commits.answered(event.atMs);
+    if (event.type === 'reply' && event.reply.outcome === 'ok' && !this.#readsBack) this.#commits.answered(event.atMs);
   }
 
   finish(partial: boolean): Pick<

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import type { NodeId } from '../../../node/contract.ts';
 import { LabError } from '../../errors.ts';
 import type { Plan } from '../../kinds.ts';
-import { hostsOf, type NetworkHost } from '../netns/layout.ts';
+import { hostsOf, LOAD, type NetworkHost } from '../netns/layout.ts';
 import type { Engine } from './engine.ts';
 import type { NetworkSpec } from './specs.ts';
 import { type Block, blockText, freeBlocks, gatewayOf, relocate } from './subnets.ts';
@@ -18,6 +18,14 @@ const DOCKERS_OWN = '198.18.6.0';
 
 export function beaconAddress(machine: number): string {
   return `198.18.7.${machine + 1}`;
+}
+
+/** The layout for one of several machines. A further one with load generators needs another address for them. */
+export function partOf(layout: Layout, here: readonly string[], machine: number, isFirstLoader: boolean): Layout {
+  const { network, hosts } = layout;
+  if (network === 'host' || isFirstLoader || !here.includes(LOAD)) return { ...layout, here };
+  const load = { id: LOAD, sources: { [LOAD]: relocate(`198.18.7.${machine + 129}`, network.block) } };
+  return { ...layout, here, hosts: hosts.map((host) => (host.id === LOAD ? load : host)) };
 }
 
 /** isOverlay: it spans the machines of a swarm. */

@@ -12,7 +12,7 @@ import type { SystemPlan } from '../../systems/member.ts';
 import { readArchive } from '../agent/archive.ts';
 import type { Job, Note } from '../agent/protocol.ts';
 import type { ClusterSetup, LoadSetup } from '../cluster/cluster.ts';
-import type { Layout } from '../docker/layout.ts';
+import { type Layout, partOf } from '../docker/layout.ts';
 import { tellProgress } from '../docker/progress.ts';
 import { eventsFileOf, type LoadConfig, type LoadMessage } from '../load/config.ts';
 import { speakAsOne } from '../load/team.ts';
@@ -108,13 +108,10 @@ export class MachinesCluster implements SpreadCluster {
     await onEach(this.#holders, (holder) => this.#listen(holder));
     await Promise.all([this.#align(), this.#clock.open()]);
     const order = { token: this.#setup.token, originMs: this.#clock.originMs };
-    await onEach(this.#holders, async (holder) => {
+    await onEach(this.#holders, async (holder, index) => {
       const job = jobs[all.indexOf(holder.machine)] as Job;
-      holder.part = await holder.machine.channel.call('openPart', {
-        ...job,
-        ...order,
-        layout: { ...layout, here: holder.hosts },
-      });
+      const own = partOf(layout, holder.hosts, index, holder === this.#reference);
+      holder.part = await holder.machine.channel.call('openPart', { ...job, ...order, layout: own });
     });
     if (isOfSystem(plan)) this.#watch = this.#openWatch(plan);
   }

@@ -33,7 +33,7 @@ export class FarClock {
     const first = samples[this.#machines.indexOf(this.#reference)] as Sample;
     this.#offsetMs = first.offsetMs;
     // The nodes are asked who leads, the order travels, and this clock may be wrong: two round trips in all.
-    this.leadMs = SLACK_MS + 4 * Math.max(...samples.map(({ boundMs }) => boundMs));
+    this.leadMs = SLACK_MS + Math.ceil(4 * Math.max(...samples.map(({ boundMs }) => boundMs)));
     const follow = ({ offsetMs, boundMs }: Sample) => {
       const aheadMs = first.offsetMs - offsetMs;
       const doubtMs = first.boundMs + boundMs;
