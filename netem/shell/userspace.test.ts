@@ -2,7 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { PERFECT_LINK } from '../link.ts';
-import { userspace } from './userspace.ts';
+import { LinkOverlays } from '../overlay.ts';
+import { unshaped, userspace } from './userspace.ts';
 
 test('each site is told all its links, and one without links that it has none', async () => {
   const told: unknown[] = [];
@@ -28,4 +29,16 @@ test('each site is told all its links, and one without links that it has none', 
     ['n2', '/control/links', { links: {} }],
   ]);
   expect(await userspace.probe(site('n1'))).toEqual({ ok: true });
+});
+
+test('on real links a node is told only what faults add', async () => {
+  const real = { ...PERFECT_LINK, delayMs: 40 };
+  const overlays = new LinkOverlays({ n1: { n2: real, n3: real, n4: real } });
+  const control = unshaped(overlays.matrix()).open({ seed: '1', now: () => 0, failed: () => undefined });
+  overlays.cut('cut', [['n1', 'n2']]);
+  overlays.change('slow', [['n1', 'n3', { addedDelayMs: 5 }]]);
+  const told: unknown[] = [];
+  const site = { id: 'n1', address: '', control: (_: string, body: unknown) => Promise.resolve(void told.push(body)) };
+  await control.apply(overlays.matrix(), [site]);
+  expect(told).toEqual([{ links: { n2: { ...PERFECT_LINK, lossPct: 100 }, n3: { ...PERFECT_LINK, delayMs: 5 } } }]);
 });

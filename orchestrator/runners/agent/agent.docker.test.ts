@@ -102,6 +102,14 @@ describe.skipIf(lacking !== null || (await skipsDocker('the agent')))('a daemon 
     expect(await labs.run({}, `verify ${folder}`)).toMatchObject({ status: 0 });
   });
 
+  test('--machines takes a host for ssh, and the results do not name its user', async () => {
+    const { logins } = machine;
+    const { status, stderr } = await labs.run({}, `run crash.yaml --machines root@${FAR} --shaper none --out host`);
+    expect([0, 2], stderr).toContain(status);
+    expect(machine.logins - logins).toBe(1);
+    expect(labs.resultOf('host').summary.machines).toMatchObject([{ name: FAR, hosts: ['n1', 'n2', 'n3', 'load'] }]);
+  });
+
   test('by each of them: the agent of a killed lab removes everything, also a paused node', async () => {
     const started = await Promise.all(
       WAYS.map((way) => measuring(by(way), `${LONG} --set limits.disk=16MiB --out killed-${way}`)),

@@ -1,6 +1,6 @@
 // The runner `docker`: the nodes and the load generator are containers. This process conducts them where the daemon
 // shares its clock and files (near-daemon.ts); elsewhere an agent beside the daemon does (../agent). engine.ts talks to
-// the daemon.
+// the daemon, and ../machines has the runner for several.
 
 import type { Runner } from '../../kinds.ts';
 import type { AgentRunner } from '../agent/runner.ts';

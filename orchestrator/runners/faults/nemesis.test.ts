@@ -8,7 +8,7 @@ import { makePlans } from '../../experiment/plan.ts';
 import type { LabEvent, Plan } from '../../kinds.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { createLocalRunner } from '../local/runner.ts';
-import { FaultActions } from './actions.ts';
+import { FaultActions, type Performer } from './actions.ts';
 import { FaultSchedule } from './nemesis.ts';
 
 const READING_MS = 5;
@@ -64,4 +64,29 @@ test('who leads is asked before the time of a fault, so that the fault is not la
   expect(events.filter(({ type }) => type === 'action')).toMatchObject([{ plannedMs: 200, nodes: ['n2'] }]);
   expect(askedMs.every((atMs) => atMs < 200)).toBe(true);
   for (const { atMs } of events) expect(atMs - 200).toBeLessThan(askedMs.length * ASKING_MS);
+});
+
+test('a performer far away gets named nodes at once and the leader just in time; events keep their times', async () => {
+  let clockMs = 0;
+  const handed: (readonly [string, number, number])[] = [];
+  const events: LabEvent[] = [];
+  const status = { role: 'leader', leader: 'n2', epoch: 1, lastSlot: 0, commitSlot: 0, configurations: [] };
+  const cluster: Partial<Cluster> = { isUp: () => true, status: () => Promise.resolve(status) };
+  const performer: Performer = {
+    leadMs: 100,
+    perform: ({ nodes }, atMs) => Promise.resolve(handed.push([nodes.join(), atMs, clockMs])),
+    haltInFlush: () => Promise.resolve(false),
+    changeLinks: () => Promise.resolve(),
+  };
+  const plan = planOf('[{ at: 200ms, phase: fixed, pause: n1 }, { at: 400ms, phase: fixed, pause: leader }]');
+  const ports = { now: () => clockMs, membersAre: () => undefined, emit: (event: LabEvent) => events.push(event) };
+  const actions = () => events.filter(({ type }) => type === 'action').map(({ atMs }) => atMs);
+  const done = new FaultSchedule(plan, cluster as Cluster, performer, ports).perform(new AbortController().signal);
+  await expect.poll(() => handed, { timeout: 60_000 }).toEqual([['n1', 200, 0]]);
+  expect(events).toEqual([]);
+  clockMs = 300;
+  await done;
+  expect(handed[1]).toEqual(['n2', 400, 300]);
+  clockMs = 450;
+  await expect.poll(actions, { timeout: 60_000 }).toEqual([200, 400]);
 });
