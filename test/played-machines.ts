@@ -10,7 +10,7 @@ import { begin, BOUND, contentsOf, end, hold, output, until } from './far-machin
 /** How far the clock of each machine is ahead of the real one, in seconds. */
 export const AHEAD_S = { m1: 1_000, m2: 90_000, m3: 7 };
 export type Name = keyof typeof AHEAD_S;
-export const NAMES = Object.keys(AHEAD_S) as readonly Name[];
+const NAMES = Object.keys(AHEAD_S) as readonly Name[];
 
 export function addressOf(name: Name): string {
   return `198.19.123.${NAMES.indexOf(name) + 1}`;

@@ -13,7 +13,7 @@ function planOf(text: string, machines: Machines | undefined, shaper = 'userspac
   return makePlans(experiment, request)[0] as Plan;
 }
 
-const on = (names: string): Machines => ({ names: [...names.split('')] });
+const on = (names: string): Machines => ({ names: names.split('') });
 const HIGH = 'nodes: 3\nload: { rate: 9000/s }';
 
 test.each([

@@ -11,7 +11,6 @@ import { ensureAgentImage } from '../docker/image.ts';
 import { removeAgent } from '../docker/left-over.ts';
 import type { DockerChoice, Reached } from '../docker/near-daemon.ts';
 import { AGENT_VARIABLE, labelsOf } from '../docker/owner.ts';
-import { tellProgress } from '../docker/progress.ts';
 import { moduleInside } from '../docker/shared-files.ts';
 import type { AgentSpec } from '../docker/specs.ts';
 import { Channel } from './channel.ts';
@@ -42,7 +41,7 @@ function socketsOf({ connection }: Endpoint, desktop: boolean): readonly string[
 
 /** Rejects with a LabError. */
 export async function startAgent(reached: Reached, needs: AgentNeeds): Promise<Agent> {
-  const { engine } = reached;
+  const { engine, say } = reached;
   const { desktop, remapped } = await engine.describe();
   if (remapped)
     throw new LabError(
@@ -50,7 +49,7 @@ export async function startAgent(reached: Reached, needs: AgentNeeds): Promise<A
       `the Docker daemon at ${engine.url} maps users (userns-remap), so its containers cannot share files with the lab`,
       'use a daemon without userns-remap, or --on netns or local',
     );
-  const image = await ensureAgentImage(engine, reached.image, tellProgress);
+  const image = await ensureAgentImage(engine, reached.image, say);
   const sockets = socketsOf(engine.endpoint, desktop);
   const mayEnter = needs.choice !== undefined && (needs.choice.tcAccess ?? 'nsenter') === 'nsenter';
   let refusal: LabError | null = null;
@@ -59,7 +58,7 @@ export async function startAgent(reached: Reached, needs: AgentNeeds): Promise<A
       try {
         const agent = await attempt(reached, needs, { image, socket, entersNetworks });
         if (agent === null) break;
-        if (mayEnter && !entersNetworks) tellProgress('the daemon refuses --pid host, so tc cannot run by nsenter');
+        if (mayEnter && !entersNetworks) say('the daemon refuses --pid host, so tc cannot run by nsenter');
         return agent;
       } catch (error) {
         // Daemons refuse rights in many different words, so every refusal is worth the next attempt.

@@ -21,16 +21,16 @@ const DEFAULT_POOL = '198.18.0.0/15';
  * pool: the addresses for networks of runs. tcAccess: how tc gets into containers; absent: the first way that works.
  */
 export type DockerChoice = { readonly pool?: string | undefined; readonly tcAccess?: TcAccessName | undefined };
-/** A daemon, and the image of the nodes on it. */
-export type Reached = Pick<Docker, 'engine' | 'image'>;
+/** A daemon, and the image of the nodes on it. say: tells the user what happens there. */
+export type Reached = Pick<Docker, 'engine' | 'image'> & { readonly say: (line: string) => void };
 
 export class NearDaemon {
   readonly pool: Block;
-  readonly #reach: () => Promise<Reached>;
+  readonly #reach: () => Promise<Omit<Reached, 'say'>>;
   readonly #tcAccesses: readonly TcAccessName[];
   #found: Docker | null = null;
 
-  constructor(reach: () => Promise<Reached>, { pool = DEFAULT_POOL, tcAccess }: DockerChoice) {
+  constructor(reach: () => Promise<Omit<Reached, 'say'>>, { pool = DEFAULT_POOL, tcAccess }: DockerChoice) {
     this.#reach = reach;
     this.pool = readPool(pool);
     this.#tcAccesses = tcAccess === undefined ? TC_ACCESSES : [tcAccess];

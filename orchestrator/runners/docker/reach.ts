@@ -6,9 +6,9 @@ import { ensureNodeImage } from './image.ts';
 import type { Reached } from './near-daemon.ts';
 import { tellProgress } from './progress.ts';
 
-export async function reachDocker(endpoint?: Endpoint): Promise<Reached> {
+export async function reachDocker(endpoint?: Endpoint, say = tellProgress): Promise<Reached> {
   const engine = await connectDocker(endpoint);
-  return { engine, image: (await ensureNodeImage(engine, null, tellProgress)).tag };
+  return { engine, image: (await ensureNodeImage(engine, null, say)).tag, say };
 }
 
 /** Whether it takes no trial to know that runs need an agent. */

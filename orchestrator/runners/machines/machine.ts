@@ -10,6 +10,7 @@ import { AgentRunner } from '../agent/runner.ts';
 import { contextNames, type Endpoint, findEndpoint } from '../docker/endpoint.ts';
 import { connectDocker, type Engine } from '../docker/engine.ts';
 import type { DockerChoice } from '../docker/near-daemon.ts';
+import { tellProgress } from '../docker/progress.ts';
 import { reachDocker } from '../docker/reach.ts';
 import type { BeaconCalls } from './beacon-protocol.ts';
 import type { MachineCalls, PartCalls } from './protocol.ts';
@@ -80,7 +81,7 @@ export class Machine {
 
   /** Builds the images there if they are missing, and starts an agent. plugins: absolute paths. */
   static async open(spec: MachineSpec, plugins: readonly string[], choice: DockerChoice): Promise<Machine> {
-    const reached = await reachDocker(spec.endpoint);
+    const reached = await reachDocker(spec.endpoint, (line) => tellProgress(`${spec.name}: ${line}`));
     const agents = new AgentRunner(reached, plugins, choice);
     return new Machine(spec, reached.engine, agents, await agents.living());
   }

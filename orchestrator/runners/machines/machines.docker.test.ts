@@ -15,7 +15,8 @@ import { reachDocker } from '../docker/reach.ts';
 const ALL = 'm1,m2,m3';
 const BRIEF = 'load: { rate: 20/s, timeout: 5s }\nrun: { warmup: 2s, measure: 8s, settle: 5s }';
 const FILES = {
-  'shaped.yaml': `name: shaped\nprotocols: [raft]\nnodes: 3\nnetwork: { links: { "n1 - n2": { delay: 20ms } } }\n${BRIEF}
+  'shaped.yaml': `name: shaped\nprotocols: [raft]\nnodes: 3\n${BRIEF}
+network: { links: { "n1 - n2": { delay: 20ms } } }
 faults: [{ at: 1s, crash: leader, for: 1s }, { at: 6s, partition: [[n1], [n2, n3]], for: 500ms }]\n`,
   'placed.yaml': `name: placed\nprotocols: [raft]\nnodes: 3\n${BRIEF}
 machines: { m1: [n1, n2], m2: [n3, load], m3: [load] }\nfaults: [{ at: 1s, crash: n3, for: 1s }]\n`,
@@ -47,7 +48,11 @@ describe.skipIf(lacking !== null || (await skipsEtcdImage('several machines')))(
   };
   const whileClosed = async <T>(name: Name, port: string, work: () => Promise<T>): Promise<T> => {
     await machines.on(name, `iptables -I INPUT ${port} -j DROP`);
-    return work().finally(() => machines.on(name, `iptables -D INPUT ${port} -j DROP`));
+    try {
+      return await work();
+    } finally {
+      await machines.on(name, `iptables -D INPUT ${port} -j DROP`);
+    }
   };
 
   /** Runs an experiment, and checks what holds for every run on these machines. */

@@ -130,8 +130,8 @@ export function closedPorts({ probed }: Probes): LabError | null {
     'machine-lacks',
     `${first.to.name}: ${portsInWords(ofFirst)} at ${first.to.address} cannot be reached from ${froms}` +
       (others === '' ? '' : `; ports of ${others} are closed too`),
-    'open them for the other machines in the firewall or security group (docs/machines.md), or choose another address ' +
-      'with NAME=ADDRESS',
+    'open them for the other machines in the firewall or security group (docs/machines.md), or choose another ' +
+      'address with NAME=ADDRESS',
   );
 }
 

@@ -51,8 +51,9 @@ export async function joinSwarm(daemons: readonly Daemon[]): Promise<readonly Sw
   if (stranger !== undefined)
     throw new LabError(
       'machine-lacks',
-      `${stranger.name} is in a swarm that ${found === undefined ? 'none of these machines' : `${found.name} does not`} ` +
-        (found === undefined ? 'manages' : 'manage'),
+      found === undefined
+        ? `${stranger.name} is in a swarm that none of these machines manages`
+        : `${stranger.name} is in another swarm than ${found.name}`,
       'name a manager of that swarm too, or use --shaper none, which needs no swarm',
     );
   const outside = members.filter(({ membership }) => membership === null);
@@ -141,7 +142,8 @@ function checkUnused(
   if (leaving.includes(manager) && staying > 0)
     throw new LabError(
       'machine-lacks',
-      `the swarm of ${manager.name} has ${staying} more ${staying === 1 ? 'machine' : 'machines'}, which would lose their manager`,
+      `the swarm of ${manager.name} has ${staying} more ${staying === 1 ? 'machine' : 'machines'}, ` +
+        'which would be left without a manager',
       'name all of them; docker node ls shows them there, and docker node rm --force removes one that is gone',
     );
 }
