@@ -8,7 +8,7 @@ export const CCF_PLANTS: readonly Plant[] = [
     error: 'a candidate that meets the primary of its view forgets its vote',
     scenario: 'vote-kept',
     file: '/node/protocols/ccf/consensus.ts',
-    beyondHunts: 'needs a second candidate of the same view that asks it after it has lost that primary',
+    beyondHunts: 'needs another candidate of that view while the node does not know its primary',
     from: 'if (view > this.view) this.votedFor = null;',
     to: 'this.votedFor = null;',
   },
@@ -23,9 +23,7 @@ export const CCF_PLANTS: readonly Plant[] = [
     error: 'a backup acknowledges its whole ledger',
     scenario: 'verified-prefix',
     file: '/node/protocols/ccf/consensus.ts',
-    beyondHunts:
-      'needs a backup with signed entries of an old view behind those of a message, ' +
-      'and a majority that depends on it',
+    beyondHunts: 'needs a message that ends before the signed entries of another primary that the backup still has',
     from: "this.host.send(from, { type: 'appendEntriesResponse', term: this.view, index, success: true });",
     to:
       "this.host.send(from, { type: 'appendEntriesResponse', term: this.view, index: ledger.lastIndex, " +
@@ -42,7 +40,7 @@ export const CCF_PLANTS: readonly Plant[] = [
     error: 'a late message replaces signed entries',
     scenario: 'verified-prefix',
     file: '/node/protocols/ccf/consensus.ts',
-    beyondHunts: 'needs a second conflict with signed entries in one view',
+    beyondHunts: 'needs a second conflict in one view, which a correct primary does not cause',
     from: 'if (!this.isNewFollower) return;',
     to: '',
   },
@@ -50,7 +48,6 @@ export const CCF_PLANTS: readonly Plant[] = [
     error: 'an entry of an earlier view is committed by counting',
     scenario: 'old-view',
     file: '/node/protocols/ccf/consensus.ts',
-    beyondHunts: 'needs three primaries in a row, each cut off before a majority has its own signature',
     from: 'if (index !== null && ledger.termAt(index) === view) this.commit(index);',
     to: 'if (index !== null) this.commit(index);',
   },
@@ -105,7 +102,6 @@ export const CCF_PLANTS: readonly Plant[] = [
     error: 'a rollback leaves the configuration in force',
     scenario: 'two-configurations',
     file: '/node/protocols/ccf/consensus.ts',
-    beyondHunts: 'needs a reconfiguration that is lost with its primary',
     from: 'this.configurations.rollBack(to);',
     to: '',
   },
@@ -130,7 +126,6 @@ export const CCF_PLANTS: readonly Plant[] = [
     error: 'a primary that has left leads on',
     scenario: 'replace-only-node',
     file: '/node/protocols/ccf/consensus.ts',
-    beyondHunts: 'no safety claim is violated: the others elect a new one',
     from: "this.leader = null; this.role = 'None';",
     to: '',
   },
