@@ -54,7 +54,7 @@ function installedNode() {
 const main = mainModule();
 const node = pinnedNode() ?? installedNode();
 // With the default, new values alone take 150 MB more, and nothing is quicker.
-const child = spawn(node, ['--max-semi-space-size=16', main, ...process.argv.slice(2)], { stdio: 'inherit' });
+const child = spawn(node, ['--max-semi-space-size=8', main, ...process.argv.slice(2)], { stdio: 'inherit' });
 // Ctrl-C in a terminal reaches the lab directly. Signals to this process alone are passed on.
 process.on('SIGINT', () => undefined);
 for (const signal of ['SIGTERM', 'SIGHUP']) process.on(signal, () => child.kill(signal));
