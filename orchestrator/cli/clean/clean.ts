@@ -88,19 +88,11 @@ function ageOf({ results, olderThan }: CleanFlags): number | null {
   return read.value;
 }
 
-/** Managers come last: a network of the swarm cannot be removed while a container of another machine is in it. */
 async function cleanMachines({ machines, dryRun }: CleanFlags): Promise<readonly Cleaned[]> {
   const daemons = machines === undefined ? [] : await connectDaemons(readMachines(machines));
-  const manages = await onEach(daemons, async ({ engine }) => (await engine.swarm.membership())?.isManager === true);
-  const cleaned: Cleaned[][] = [];
-  for (const isManager of [false, true])
-    cleaned.push(
-      ...(await onEach(
-        daemons.filter((_, index) => manages[index] === isManager),
-        async ({ name, engine }) =>
-          (await cleanDaemon(engine, dryRun)).map((left) => ({ ...left, name: `${left.name} on ${name}` })),
-      )),
-    );
+  const cleaned = await onEach(daemons, async ({ name, engine }) =>
+    (await cleanDaemon(engine, dryRun)).map((left) => ({ ...left, name: `${left.name} on ${name}` })),
+  );
   return cleaned.flat();
 }
 

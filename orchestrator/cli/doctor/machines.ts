@@ -16,21 +16,21 @@ import {
   swarmPorts,
   withBeacons,
 } from '../../runners/machines/survey.ts';
-import { findManager } from '../../runners/machines/swarm.ts';
+import { findOverlay } from '../../runners/machines/swarm.ts';
 import type { Examined } from '../json-documents.ts';
 import { type Finding, findingOf, ok } from './finding.ts';
 
 export async function examineMachines(list: string): Promise<readonly Examined[]> {
   const machines = await onEach(readMachines(list), (spec) => Machine.open(spec, [], {}));
-  const manager = await findManager(machines).catch((error: unknown) => findingOf(error));
+  const swarm = await findOverlay(machines).catch((error: unknown) => findingOf(error));
   const missing = (error: unknown) => findingOf(error, 'missing');
   const { sites, own, ofSwarm } = await withBeacons(machines, async () => {
     const sites = await findSites(machines);
     const own = await examineOwnPorts(sites).catch(missing);
-    const first = typeof manager === 'string' ? manager : (sites[0]?.name ?? '');
+    const first = 'manager' in swarm ? swarm.manager.name : (sites[0]?.name ?? '');
     return { sites, own, ofSwarm: await examineSwarmPorts(sites, first).catch(missing) };
   });
-  const overlay = typeof manager === 'string' ? await examineOverlay(sites, manager).catch(missing) : manager;
+  const overlay = 'manager' in swarm ? await examineOverlay(sites, swarm).catch(missing) : swarm;
   return [
     ...(await onEach(sites, async (site) => ({
       name: site.name,
@@ -68,11 +68,14 @@ async function examineSwarmPorts(sites: readonly Site[], manager: string): Promi
   return ok(`${portsInWords(open) || 'none is needed, and all'} are open${rest}`);
 }
 
-async function examineOverlay(sites: readonly Site[], manager: string): Promise<Finding> {
+async function examineOverlay(
+  sites: readonly Site[],
+  overlay: Awaited<ReturnType<typeof findOverlay>>,
+): Promise<Finding> {
   const network = new SpreadNetwork(sites);
   try {
-    await network.openOverlay(sites.map(({ machine }) => machine));
-    return ok(`all reach each other in the swarm of ${manager}`);
+    await network.openOverlay(overlay);
+    return ok(`all reach each other in ${overlay.subnet}, with an MTU of ${overlay.mtu}`);
   } finally {
     await network.close();
   }

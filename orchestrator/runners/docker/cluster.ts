@@ -39,7 +39,7 @@ import {
   type User,
 } from './shared-files.ts';
 import type { ContainerSpec, Labels, Limits } from './specs.ts';
-import { type Block, relocate, routedBlocks } from './subnets.ts';
+import { type Block, relocate } from './subnets.ts';
 import { type Beside, openSystem } from './system-containers.ts';
 import type { TcAccess } from './tc-access.ts';
 import { Volumes } from './volumes.ts';
@@ -102,7 +102,7 @@ class ClusterResources {
     const { engine, guest } = this.#docker;
     const network = { name: this.run, mtu: mtuOf(this.#plan), labels: this.#labels };
     this.#hasNetwork = true;
-    const block = await createNetwork(engine, pool, [...(await engine.subnets()), ...routedBlocks()], network);
+    const block = await createNetwork(engine, pool, network);
     if (guest !== undefined) await engine.connect(guest, this.run, relocate(GUEST_ADDRESS, block));
     return layoutIn(this.#plan, { name: this.run, block });
   }

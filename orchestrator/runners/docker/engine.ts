@@ -30,7 +30,7 @@ const NOT_PAUSED = /is not (paused|running)/;
 const NOT_FROZEN = /unable to freeze/;
 const PAUSE_ATTEMPTS = 5;
 const OLDEST_API = 1.41;
-/** state: of a container, such as 'created' or 'running'; of a network, 'local' or 'swarm'. */
+/** state: of a container, such as 'created' or 'running'. */
 export type Labelled = { readonly id: string; readonly name: string; readonly labels: Labels; readonly state?: string };
 /** Says under which path the daemon finds what a container is to mount. */
 type HostPath = (path: string) => string;
@@ -155,20 +155,19 @@ export class Engine {
    * Makes a network whose containers reach nothing but each other. An internal network leads nowhere else, but this
    * machine would have an address in it, and through that the containers would reach all servers of the machine.
    */
-  async createNetwork({ name, subnet, gateway, mtu, labels, overlay }: NetworkSpec): Promise<void> {
-    const addresses = { Subnet: subnet, Gateway: gateway, ...(overlay && { IPRange: overlay.reserved }) };
+  async createNetwork({ name, subnet, gateway, mtu, labels }: NetworkSpec): Promise<void> {
     await this.#call(`creating the network ${name} with ${subnet}`, (abortSignal) =>
       this.#docker.createNetwork({
         Name: name,
-        ...(overlay ? { Driver: 'overlay', Attachable: true } : { Driver: 'bridge' }),
+        Driver: 'bridge',
         Internal: true,
         Options: {
-          ...(overlay ? {} : { 'com.docker.network.bridge.inhibit_ipv4': 'true' }),
+          'com.docker.network.bridge.inhibit_ipv4': 'true',
           'com.docker.network.driver.mtu': String(mtu),
         },
         CheckDuplicate: true,
         Labels: { ...labels },
-        IPAM: { Driver: 'default', Config: [addresses] },
+        IPAM: { Driver: 'default', Config: [{ Subnet: subnet, Gateway: gateway }] },
         abortSignal,
       }),
     );
@@ -361,12 +360,7 @@ export class Engine {
         state: State,
       })),
       volumes: volumes.map(({ Name, Labels }) => ({ id: Name, name: Name, labels: Labels ?? {} })),
-      networks: networks.map(({ Id, Name, Labels, Scope }) => ({
-        id: Id,
-        name: Name,
-        labels: Labels ?? {},
-        state: Scope,
-      })),
+      networks: networks.map(({ Id, Name, Labels }) => ({ id: Id, name: Name, labels: Labels ?? {} })),
     };
   }
 

@@ -7,14 +7,13 @@ import type { Plan } from '../../kinds.ts';
 import { hostsOf, LOAD, type NetworkHost } from '../netns/layout.ts';
 import type { Engine } from './engine.ts';
 import type { NetworkSpec } from './specs.ts';
-import { type Block, blockText, freeBlocks, gatewayOf, relocate } from './subnets.ts';
+import { type Block, blockText, freeBlocks, gatewayOf, relocate, routedBlocks } from './subnets.ts';
 
 /** All nodes can have the same port, because each has an address of its own. */
 const PORT = 7_000;
 /** Addresses as a plan has them. No node and no client has one of these, so no link to them is shaped. */
 export const OBSERVER_ADDRESS = '198.18.7.254';
 export const GUEST_ADDRESS = '198.18.7.253';
-const DOCKERS_OWN = '198.18.6.0';
 
 export function beaconAddress(machine: number): string {
   return `198.18.7.${machine + 1}`;
@@ -70,18 +69,16 @@ export function completion({ network, hosts }: Layout, host: NetworkHost, device
   });
 }
 
-/** Makes a network with addresses that are not taken. When another run was faster, the next free block is tried. */
+/** Makes a network with addresses that nothing else uses. When another run was faster, the next free block is tried. */
 export async function createNetwork(
   engine: Engine,
   pool: Block,
-  taken: readonly string[],
-  { isOverlay, ...network }: Pick<NetworkSpec, 'name' | 'mtu' | 'labels'> & Pick<RunNetwork, 'isOverlay'>,
+  network: Pick<NetworkSpec, 'name' | 'mtu' | 'labels'>,
 ): Promise<Block> {
-  const free = freeBlocks(pool, taken);
+  const free = freeBlocks(pool, [...(await engine.subnets()), ...routedBlocks()]);
   for (const block of free) {
-    const overlay = isOverlay && { overlay: { reserved: `${relocate(DOCKERS_OWN, block)}/24` } };
     try {
-      await engine.createNetwork({ ...network, ...overlay, subnet: blockText(block), gateway: gatewayOf(block) });
+      await engine.createNetwork({ ...network, subnet: blockText(block), gateway: gatewayOf(block) });
       return block;
     } catch (error) {
       if (!(error instanceof LabError && error.code === 'port-in-use') || block === free.at(-1)) throw error;

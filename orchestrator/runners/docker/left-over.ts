@@ -61,12 +61,10 @@ export async function cleanDaemon(engine: Engine, dryRun: boolean): Promise<read
     if (AGENT_NAME.test(name) && state !== 'created') return !runs(name);
     return AGENT_NAME.test(owner) ? !runs(owner) : isGone(owner);
   };
-  // Only a manager can remove a network of its swarm, and the agent that owns it runs beside one.
-  const isManager = networks.some(({ state }) => state === 'swarm') && (await engine.swarm.membership())?.isManager;
   const left = {
     containers: containers.filter(isLeft),
     volumes: volumes.filter(isLeft),
-    networks: networks.filter((network) => isLeft(network) && (network.state !== 'swarm' || isManager === true)),
+    networks: networks.filter(isLeft),
   };
   const images = await earlierImages(engine);
   if (!dryRun) {

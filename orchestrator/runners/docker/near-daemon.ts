@@ -11,11 +11,9 @@ import type { TrialSite } from '../run/shaper-choice.ts';
 import { type Docker, LIMITS, openContainers } from './cluster.ts';
 import { labelsOf } from './owner.ts';
 import { containerUser } from './shared-files.ts';
-import { type Block, readPool } from './subnets.ts';
+import { type Block, DEFAULT_POOL, readPool } from './subnets.ts';
 import { kernelOf, type TcAccessName, TC_ACCESSES } from './tc-access.ts';
 import { openTrial } from './trial.ts';
-
-const DEFAULT_POOL = '198.18.0.0/15';
 
 /**
  * pool: the addresses for networks of runs. tcAccess: how tc gets into containers; absent: the first way that works.
@@ -25,14 +23,14 @@ export type DockerChoice = { readonly pool?: string | undefined; readonly tcAcce
 export type Reached = Pick<Docker, 'engine' | 'image'> & { readonly say: (line: string) => void };
 
 export class NearDaemon {
-  readonly pool: Block;
+  readonly #pool: Block;
   readonly #reach: () => Promise<Omit<Reached, 'say'>>;
   readonly #tcAccesses: readonly TcAccessName[];
   #found: Docker | null = null;
 
   constructor(reach: () => Promise<Omit<Reached, 'say'>>, { pool = DEFAULT_POOL, tcAccess }: DockerChoice) {
     this.#reach = reach;
-    this.pool = readPool(pool);
+    this.#pool = readPool(pool);
     this.#tcAccesses = tcAccess === undefined ? TC_ACCESSES : [tcAccess];
   }
 
@@ -61,7 +59,7 @@ export class NearDaemon {
   }
 
   async open(plan: Plan, setup: ClusterSetup, guest: Pick<Docker, 'guest'> = {}): Promise<Cluster> {
-    return (await openContainers({ ...(await this.docker()), ...guest }, this.pool, plan, setup)).cluster;
+    return (await openContainers({ ...(await this.docker()), ...guest }, this.#pool, plan, setup)).cluster;
   }
 
   async docker(): Promise<Docker> {

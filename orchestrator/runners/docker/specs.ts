@@ -51,8 +51,6 @@ export type NetworkSpec = {
   readonly subnet: string;
   readonly gateway: string;
   readonly mtu: number;
-  /** Set for a network over all machines of a swarm: the block from which Docker takes addresses for itself. */
-  readonly overlay?: { readonly reserved: string };
   readonly labels: Labels;
 };
 export type BuildSpec = {

@@ -8,6 +8,7 @@ import { ownAgent } from './owner.ts';
 /** A block of IPv4 addresses. bits: the length of its prefix. */
 export type Block = { readonly first: number; readonly bits: number };
 
+export const DEFAULT_POOL = '198.18.0.0/15';
 /** A block of this size has room for 64 nodes and a thousand client regions. */
 const RUN_BITS = 21;
 /** The first address of plans, which hold addresses as netns/layout.ts lays them out. */
@@ -58,12 +59,12 @@ export function readPool(text: string): Block {
 }
 
 /** The blocks of a pool that are free, in order. taken: subnets as Docker writes them; only IPv4 counts. */
-export function freeBlocks(pool: Block, taken: readonly string[]): readonly Block[] {
+export function freeBlocks(pool: Block, taken: readonly string[], bits = RUN_BITS): readonly Block[] {
   const known = taken.flatMap((text) => parseBlock(text) ?? []);
-  const size = 2 ** (32 - RUN_BITS);
+  const size = 2 ** (32 - bits);
   return Array.from({ length: sizeOf(pool) / size }, (_, index) => ({
     first: pool.first + index * size,
-    bits: RUN_BITS,
+    bits,
   })).filter((block) => !known.some((other) => overlap(block, other)));
 }
 

@@ -1,4 +1,4 @@
-// The swarm of a Docker daemon. The lab uses it only for networks that span machines, never to schedule containers.
+// The swarm of a Docker daemon. The lab uses it only for a network that spans machines, never to schedule containers.
 
 import type Docker from 'dockerode';
 import { callDaemon, unless } from './call.ts';
@@ -6,10 +6,20 @@ import type { Labels } from './specs.ts';
 
 export const MANAGER_PORT = 2_377;
 /** For the network that a swarm makes by itself. Docker would take 10.0.0.0/24, which machines often are in. */
-const OWN_POOL = { DefaultAddrPool: ['198.19.248.0/21'], SubnetSize: 24 };
+export const SWARM_POOL = '198.19.248.0/21';
 /** Docker makes this bridge when a daemon enters a swarm, and keeps it when the daemon leaves. */
 const BRIDGE = 'docker_gwbridge';
 
+/**
+ * All runs share it. Docker cannot remove a network while a machine that had a container in it is away, so a network
+ * for each run would stay behind whenever a machine is lost.
+ */
+export const OVERLAY = 'consensus-lab';
+const OVERLAY_LABEL = 'consensus-lab.overlay';
+const MTU = 'com.docker.network.driver.mtu';
+
+/** reserved: the block from which Docker takes addresses for itself. */
+export type Overlay = { readonly subnet: string; readonly reserved: string; readonly mtu: number };
 /** state: as Docker says it; only 'active' works. managers: the ids of their nodes. */
 export type Membership = {
   readonly state: string;
@@ -76,7 +86,12 @@ export class Swarm {
 
   async init(address: string, labels: Labels): Promise<void> {
     await this.#call('making a swarm', () =>
-      this.#docker.swarmInit({ ...listening(address), ...OWN_POOL, Spec: { Labels: labels } }),
+      this.#docker.swarmInit({
+        ...listening(address),
+        DefaultAddrPool: [SWARM_POOL],
+        SubnetSize: 24,
+        Spec: { Labels: labels },
+      }),
     );
   }
 
@@ -103,6 +118,40 @@ export class Swarm {
     await this.#call('removing a node from the swarm', () => this.#docker.getNode(id).remove({ force: true })).catch(
       unless(404),
     );
+  }
+
+  async createOverlay({ subnet, reserved, mtu }: Overlay): Promise<void> {
+    await this.#call(`creating the network ${OVERLAY} with ${subnet}`, () =>
+      this.#docker.createNetwork({
+        Name: OVERLAY,
+        Driver: 'overlay',
+        Attachable: true,
+        Internal: true,
+        Options: { [MTU]: String(mtu) },
+        CheckDuplicate: true,
+        Labels: { [OVERLAY_LABEL]: 'true' },
+        IPAM: { Driver: 'default', Config: [{ Subnet: subnet, IPRange: reserved }] },
+      }),
+    );
+  }
+
+  /** null: the lab has not made one in this swarm. */
+  async overlay(): Promise<Overlay | null> {
+    const filters = { label: [OVERLAY_LABEL] };
+    const [found] = await this.#call('listing the networks', () => this.#docker.listNetworks({ filters }));
+    const { Subnet = '', IPRange = '' } = found?.IPAM?.Config?.[0] ?? {};
+    return found === undefined ? null : { subnet: Subnet, reserved: IPRange, mtu: Number(found.Options?.[MTU]) };
+  }
+
+  /** The addresses that containers of any machine have in networks of the swarm. */
+  async attached(): Promise<readonly string[]> {
+    const filters = { runtime: ['attachment'] };
+    const tasks = (await this.#call('listing the tasks', () => this.#docker.listTasks({ filters }))) as readonly {
+      readonly NetworksAttachments?: readonly { readonly Addresses?: readonly string[] }[];
+    }[];
+    return tasks
+      .flatMap(({ NetworksAttachments = [] }) => NetworksAttachments.flatMap(({ Addresses = [] }) => Addresses))
+      .map((address) => address.replace(/\/.*/, ''));
   }
 
   async hasBridge(): Promise<boolean> {

@@ -1,14 +1,12 @@
-// What an agent does for its machine as one of several: it has a beacon there, follows the clock that times the run,
-// and makes the overlay network if its daemon manages the swarm.
+// What an agent does for its machine as one of several: it has a beacon there, and follows the clock that times the
+// run.
 
 import { randomBytes } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { assert } from '../../../node/assert.ts';
 import { LabError } from '../../errors.ts';
 import { LIMITS } from '../docker/cluster.ts';
 import { startContainer } from '../docker/container-child.ts';
 import { BEACON_PROGRAM } from '../docker/context.ts';
-import { createNetwork } from '../docker/layout.ts';
 import type { NearDaemon } from '../docker/near-daemon.ts';
 import { labelsOf } from '../docker/owner.ts';
 import { moduleInside } from '../docker/shared-files.ts';
@@ -18,9 +16,6 @@ import { monotonicMs } from '../run/clock.ts';
 import type { Sample } from './alignment.ts';
 import type { BeaconLine } from './beacon-protocol.ts';
 import type { Answering, MachineCalls, MachineNote } from './protocol.ts';
-
-/** A manager hears only after a while that the containers of other machines have left a network. */
-const REMOVE = { attempts: 40, everyMs: 250 };
 
 type Question<Name extends keyof MachineCalls> = MachineCalls[Name][0];
 
@@ -44,25 +39,6 @@ export class MachineWork implements Answering<MachineCalls> {
 
   async takenSubnets(): Promise<readonly string[]> {
     return [...(await (await this.#daemon.docker()).engine.subnets()), ...routedBlocks()];
-  }
-
-  async createOverlay({ taken, mtu }: Question<'createOverlay'>): Promise<MachineCalls['createOverlay'][1]> {
-    const { engine } = await this.#daemon.docker();
-    const network = { name: `lab-${randomBytes(3).toString('hex')}`, isOverlay: true } as const;
-    const labels = labelsOf('machines');
-    return { ...network, block: await createNetwork(engine, this.#daemon.pool, taken, { ...network, mtu, labels }) };
-  }
-
-  async removeOverlay(name: string): Promise<void> {
-    const { engine } = await this.#daemon.docker();
-    for (let attempt = 1; ; attempt++) {
-      try {
-        return await engine.removeNetwork(name);
-      } catch (error) {
-        if (attempt === REMOVE.attempts) throw error;
-        await sleep(REMOVE.everyMs);
-      }
-    }
   }
 
   async startBeacon(network: Question<'startBeacon'>): Promise<void> {

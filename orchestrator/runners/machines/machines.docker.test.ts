@@ -17,7 +17,7 @@ const BRIEF = 'load: { rate: 20/s, timeout: 5s }\nrun: { warmup: 2s, measure: 8s
 const FILES = {
   'shaped.yaml': `name: shaped\nprotocols: [raft]\nnodes: 3\n${BRIEF}
 network: { links: { "n1 - n2": { delay: 20ms } } }
-faults: [{ at: 1s, crash: leader, for: 1s }, { at: 6s, partition: [[n1], [n2, n3]], for: 500ms }]\n`,
+faults: [{ at: 1s, crash: leader, for: 1s }, { at: 6s, partition: n1 | n2 n3, for: 500ms }]\n`,
   'placed.yaml': `name: placed\nprotocols: [raft]\nnodes: 3\n${BRIEF}
 machines: { m1: [n1, n2], m2: [n3, load], m3: [load] }\nfaults: [{ at: 1s, crash: n3, for: 1s }]\n`,
   'etcd.yaml': `name: etcd\nprotocols: [{ etcd: { image: '${ETCD_IMAGE}' } }]\nnodes: 3\n${BRIEF}
@@ -25,7 +25,7 @@ faults: [{ at: 1s, crash: leader, for: 1s }]\n`,
   'long.yaml': 'name: long\nprotocols: [raft]\nnodes: 3\nload: { rate: 5/s }\nrun: { warmup: 0s, measure: 900s }\n',
 };
 /** What a swarm has without any run. */
-const OF_SWARM = /^(ingress|docker_gwbridge) /;
+const OF_SWARM = /^(ingress|docker_gwbridge|consensus-lab) /;
 
 const lacking = lacksFarMachine();
 if (lacking !== null) console.log(`skipped: several machines (${lacking})`);
@@ -131,10 +131,13 @@ describe.skipIf(lacking !== null || (await skipsEtcdImage('several machines')))(
     expect(stdout).toContain(`m3: UDP 4789, UDP 7946 at ${addressOf('m3')} cannot be reached from m1, m2`);
   });
 
-  test('a swarm of somebody else is neither extended nor left', async () => {
+  test('a swarm of somebody else is used, but neither extended nor left', async () => {
     await machines.docker('m3', 'swarm', 'init', '--default-addr-pool=198.19.248.0/21', '--advertise-addr=cable');
     expect(await lab(`machines join ${ALL}`)).toMatchObject(refusal('m3 manages a swarm that the lab has not made'));
+    expect((await lab('machines join m3')).stdout).toBe('m3 is in the swarm already\n');
+    expect(await machines.contents()).toContain('consensus-lab on m3');
     expect((await lab(`machines leave ${ALL}`)).stdout).toContain('m3 stays in its swarm');
+    expect(await machines.contents()).not.toContain('consensus-lab on m3');
     await machines.docker('m3', 'swarm', 'leave', '--force');
   });
 

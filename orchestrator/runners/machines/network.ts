@@ -1,19 +1,20 @@
 // The network of one run on several machines: an overlay where links are shaped, or else the machines' own. Each
 // machine gets a beacon in it, and the run begins only when all of them reach each other.
 
+import { randomInt } from 'node:crypto';
 import { UNSHAPED } from '../../../netem/tolerance.ts';
 import { LabError } from '../../errors.ts';
 import type { Plan } from '../../kinds.ts';
 import { beaconAddress, type Layout, layoutIn, newSecret, type RunNetwork } from '../docker/layout.ts';
-import { relocate } from '../docker/subnets.ts';
+import { freeBlocks, readPool, relocate } from '../docker/subnets.ts';
+import { OVERLAY } from '../docker/swarm.ts';
 import { LOAD } from '../netns/layout.ts';
 import type { Port, Target } from './beacon-protocol.ts';
 import { type Machine, onEach } from './machine.ts';
 import { checkPorts, closedPorts, probePorts, type Site, swarmPorts, withBeacons } from './survey.ts';
-import { findManager } from './swarm.ts';
+import { findOverlay } from './swarm.ts';
 
-/** What VXLAN, and IP and UDP, add to a datagram. */
-const [OVERLAY_BYTES, IP_AND_UDP_BYTES] = [50, 28];
+const IP_AND_UDP_BYTES = 28;
 /** Daemons tell each other of new containers by gossip. */
 const OVERLAY_WITHIN_MS = 15_000;
 const OVERLAY_BEACON: Port = { kind: 'udp', port: 7_000 };
@@ -26,7 +27,6 @@ export function beaconPort(firstPort: number): Port {
 export class SpreadNetwork {
   readonly #sites: readonly Site[];
   readonly #machines: readonly Machine[];
-  #overlay: { readonly manager: Machine; readonly name: string } | null = null;
   #beaconOf: (site: Site) => Target = () => ({ ...OVERLAY_BEACON, host: '' });
 
   constructor(sites: readonly Site[]) {
@@ -39,16 +39,18 @@ export class SpreadNetwork {
     return this.#beaconOf(site);
   }
 
+  /** all: these machines and others, one of which may manage their swarm. */
   async open(plan: Plan, firstPort: number, all: readonly Machine[]): Promise<Layout> {
     if (plan.shaper === UNSHAPED) return this.#openOwn(plan, firstPort);
-    const mtu = this.#mtu();
+    const overlay = await findOverlay(all);
+    const { mtu } = overlay;
     if (plan.frameBytes + IP_AND_UDP_BYTES > mtu)
       throw new LabError(
         'not-supported',
         `frames of ${plan.frameBytes} bytes do not fit into the overlay network of these machines, whose MTU is ${mtu}`,
         `--set network.frame=${mtu - IP_AND_UDP_BYTES}B`,
       );
-    return layoutIn(plan, await this.openOverlay(all));
+    return layoutIn(plan, await this.openOverlay(overlay));
   }
 
   async #openOwn({ nodes, machines }: Plan, firstPort: number): Promise<Layout> {
@@ -70,17 +72,18 @@ export class SpreadNetwork {
     return { network: 'host', hosts: [...hosts, { id: LOAD, sources: {} }], ports, secret: newSecret() };
   }
 
-  #mtu(): number {
-    return Math.min(...this.#sites.map(({ mtu }) => mtu)) - OVERLAY_BYTES;
-  }
-
-  /** all: these machines and others, one of which manages their swarm. */
-  async openOverlay(all: readonly Machine[]): Promise<RunNetwork> {
-    const managerName = await findManager(all);
-    const manager = all.find(({ name }) => name === managerName) as Machine;
-    const taken = await onEach(all, (machine) => machine.call('takenSubnets', null));
-    const network = await manager.call('createOverlay', { taken: taken.flat(), mtu: this.#mtu() });
-    this.#overlay = { manager, name: network.name };
+  /** Takes a block of addresses in the overlay: a random one, because two labs may look at the same time. */
+  async openOverlay({ subnet, reserved, manager }: Awaited<ReturnType<typeof findOverlay>>): Promise<RunNetwork> {
+    const taken = (await manager.engine.swarm.attached()).map((address) => `${address}/32`);
+    const free = freeBlocks(readPool(subnet), [reserved, ...taken]);
+    const block = free[randomInt(Math.max(1, free.length))];
+    if (block === undefined)
+      throw new LabError(
+        'port-in-use',
+        `no addresses are free in the overlay network ${subnet}`,
+        'wait for other runs; lab clean --machines removes what killed ones have left',
+      );
+    const network = { name: OVERLAY, block, isOverlay: true } as const;
     const addressOf = (site: Site) => relocate(beaconAddress(this.#sites.indexOf(site)), network.block);
     this.#beaconOf = (site) => ({ ...OVERLAY_BEACON, host: addressOf(site) });
     const inside = this.#sites.map((site) => ({ ...site, address: addressOf(site) }));
@@ -88,9 +91,9 @@ export class SpreadNetwork {
     const { probed } = await probePorts(inside, () => [OVERLAY_BEACON], OVERLAY_WITHIN_MS);
     const silent = probed.find(({ roundTripMs }) => roundTripMs === null);
     if (silent === undefined) return network;
-    // The kernel holds the port of the overlay as long as there is one.
+    // The kernel holds the port of the overlay as long as a container is in it.
     await this.close();
-    const probes = await withBeacons(this.#machines, () => probePorts(this.#sites, swarmPorts(managerName)));
+    const probes = await withBeacons(this.#machines, () => probePorts(this.#sites, swarmPorts(manager.name)));
     throw (
       closedPorts(probes) ??
       new LabError(
@@ -101,11 +104,7 @@ export class SpreadNetwork {
     );
   }
 
-  /** Where a machine is lost, the agent of the manager removes the overlay as soon as Docker lets it. */
   async close(): Promise<void> {
-    const overlay = this.#overlay;
-    this.#overlay = null;
     await onEach(this.#machines, (machine) => machine.call('stopBeacon', null));
-    await overlay?.manager.call('removeOverlay', overlay.name);
   }
 }

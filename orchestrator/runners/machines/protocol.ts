@@ -8,7 +8,7 @@ import type { ErrorCode } from '../../errors.ts';
 import type { ResolvedAction } from '../../faults/targets.ts';
 import type { RunEvent } from '../../kinds.ts';
 import type { LoadSetup } from '../cluster/cluster.ts';
-import type { Layout, RunNetwork } from '../docker/layout.ts';
+import type { Layout } from '../docker/layout.ts';
 import type { ContainerSpec } from '../docker/specs.ts';
 import type { LoadConfig } from '../load/config.ts';
 import type { Exit } from '../processes/children.ts';
@@ -40,8 +40,6 @@ export type MachineCalls = {
   /** Its monotonic clock in ms. */
   now: [null, number];
   takenSubnets: [null, readonly string[]];
-  createOverlay: [{ readonly taken: readonly string[]; readonly mtu: number }, RunNetwork];
-  removeOverlay: [string, void];
   startBeacon: [ContainerSpec['network'], void];
   askBeacon: [BeaconQuestion, unknown];
   stopBeacon: [null, void];

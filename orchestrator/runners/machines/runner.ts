@@ -12,7 +12,7 @@ import { type Fleet, MachinesCluster } from './cluster.ts';
 import { connectDaemons, Machine, type MachineSpec, onEach } from './machine.ts';
 import { beaconPort, PORT_REMEDY } from './network.ts';
 import { checkPorts, distancesOf, findSites, FIRST_PORT, probePorts, withBeacons } from './survey.ts';
-import { findManager } from './swarm.ts';
+import { findOverlay } from './swarm.ts';
 
 /** port: that of the first node, where links are not shaped; null: the usual one. */
 export type MachinesChoice = DockerChoice & { readonly specs: readonly MachineSpec[]; readonly port: number | null };
@@ -38,7 +38,7 @@ export function createMachinesRunner(plugins: readonly string[], { specs, port, 
   const chooseShaper = async (asked: string): Promise<ShaperChoice> => {
     const isReal = asked === UNSHAPED;
     // This is known at once, while images may take minutes.
-    if (!isReal) await findManager(await connectDaemons(specs));
+    if (!isReal) await findOverlay(await connectDaemons(specs));
     const machines = await onEach(specs, (spec) => Machine.open(spec, plugins, choice));
     const choices = await onEach(machines, ({ channel }) =>
       channel.call('chooseShaper', isReal ? userspace.name : asked),

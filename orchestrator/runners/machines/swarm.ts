@@ -1,17 +1,21 @@
-// Makes a swarm of machines and undoes it. Labels in the swarm itself say what the lab has done, so that it never takes
-// a daemon out of a swarm that somebody else has put it in.
+// Makes a swarm of machines with an overlay network, and undoes it. Labels in the swarm itself say what the lab has done,
+// so that it never takes a daemon out of a swarm that somebody else has put it in.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { assert } from '../../../node/assert.ts';
 import { LabError } from '../../errors.ts';
-import type { Membership, SwarmFacts } from '../docker/swarm.ts';
+import { type Block, blockText, freeBlocks } from '../docker/subnets.ts';
+import { type Membership, OVERLAY, type Overlay, SWARM_POOL, type SwarmFacts } from '../docker/swarm.ts';
 import { type Daemon, Machine, named, onEach } from './machine.ts';
-import { checkPorts, findSites, probePorts, swarmPorts, withBeacons } from './survey.ts';
+import { checkPorts, findSites, probePorts, type Site, swarmPorts, withBeacons } from './survey.ts';
 
 const MADE = 'consensus-lab.made';
 /** Of a node. Its value says whether the daemon had the bridge of swarms before. */
 const JOINED = 'consensus-lab.joined';
 const [HAD_BRIDGE, NEW_BRIDGE] = ['had-bridge', 'new-bridge'];
+/** Room for 15 runs at a time, and for Docker's own addresses. */
+const OVERLAY_BITS = 17;
+const VXLAN_BYTES = 50;
 /** A daemon takes a moment to detach from its bridge, and a node that has just joined still changes. */
 const AGAIN = { attempts: 20, everyMs: 250 };
 
@@ -30,21 +34,26 @@ function isWith({ membership }: Member<object>, manager: Member<object> | undefi
   return membership?.state === 'active' && membership.managers.includes(manager?.membership?.node ?? '');
 }
 
-/** The name of a machine that manages a swarm of them all. Rejects with a LabError when there is none. */
-export async function findManager(daemons: readonly Pick<Daemon, 'name' | 'engine'>[]): Promise<string> {
+/** A machine that manages a swarm of them all, and its overlay. Rejects with a LabError when there is none. */
+export async function findOverlay(
+  daemons: readonly Pick<Daemon, 'name' | 'engine'>[],
+): Promise<Overlay & { readonly manager: Pick<Daemon, 'name' | 'engine'> }> {
   const members = await withMemberships(daemons.map(({ name, engine }) => ({ name, engine })));
   const manager = members.find(({ membership }) => membership?.isManager);
   const outside = members.filter((member) => !isWith(member, manager)).map(({ name }) => name);
-  if (manager !== undefined && outside.length === 0) return manager.name;
+  const overlay = (await manager?.engine.swarm.overlay()) ?? null;
+  if (manager !== undefined && overlay !== null && outside.length === 0) return { ...overlay, manager };
+  const lacks = outside.length > 0 ? outside.join(', ') : "the lab's network";
   throw new LabError(
     'machine-lacks',
     'shaped links need a swarm of the machines, and ' +
-      (manager === undefined ? 'none of them manages one' : `that of ${manager.name} lacks ${outside.join(', ')}`),
+      (manager === undefined ? 'none of them manages one' : `that of ${manager.name} lacks ${lacks}`),
     'lab machines join makes it; --shaper none needs no swarm, and leaves the links as they are',
   );
 }
 
-export async function joinSwarm(daemons: readonly Daemon[]): Promise<readonly SwarmChange[]> {
+/** pool: from which the overlay takes its addresses. */
+export async function joinSwarm(daemons: readonly Daemon[], pool: Block): Promise<readonly SwarmChange[]> {
   const members = await withMemberships(daemons);
   const found = members.find(({ membership }) => membership?.isManager);
   const stranger = members.find((member) => member.membership !== null && !isWith(member, found));
@@ -65,22 +74,45 @@ export async function joinSwarm(daemons: readonly Daemon[]): Promise<readonly Sw
     );
   const manager = found ?? members[0];
   assert(manager !== undefined, 'no machine is named');
-  if (outside.length > 0) await admit(manager, outside, members);
+  const hasOverlay = found !== undefined && (await found.engine.swarm.overlay()) !== null;
+  if (outside.length > 0 || !hasOverlay) {
+    const sites = await survey(manager, outside, members);
+    const overlay = hasOverlay ? null : await planOverlay(sites, pool);
+    await admit(manager, outside, sites);
+    if (overlay !== null) await manager.engine.swarm.createOverlay(overlay);
+  }
   return members.map((member) => ({
     machine: member.name,
     change: member.membership !== null ? 'already' : member === manager ? 'manages' : 'joined',
   }));
 }
 
-async function admit(manager: Daemon, outside: readonly Daemon[], all: readonly Daemon[]): Promise<void> {
+async function survey(manager: Daemon, outside: readonly Daemon[], all: readonly Daemon[]): Promise<readonly Site[]> {
   const machines = await onEach(all, (spec) => Machine.open(spec, [], {}));
-  const sites = await withBeacons(machines, async () => {
+  return withBeacons(machines, async () => {
     const sites = await findSites(machines);
     const { probed, taken } = await probePorts(sites, swarmPorts(manager.name));
     const ofNew = taken.filter(({ at }) => outside.some(({ name }) => name === at.name));
     checkPorts({ probed, taken: ofNew }, 'a swarm needs it: end what listens there, or use --shaper none');
     return sites;
   });
+}
+
+async function planOverlay(sites: readonly Site[], pool: Block): Promise<Overlay> {
+  const taken = await onEach(sites, ({ machine }) => machine.call('takenSubnets', null));
+  const [block] = freeBlocks(pool, [...taken.flat(), SWARM_POOL], Math.max(OVERLAY_BITS, pool.bits));
+  const [reserved, forRun] = block === undefined ? [] : freeBlocks(block, []);
+  if (block === undefined || reserved === undefined || forRun === undefined)
+    throw new LabError(
+      'port-in-use',
+      `${blockText(pool)} has no room for an overlay network that no machine uses`,
+      `name a free block of addresses with --subnet, such as one of ${OVERLAY_BITS} bits`,
+    );
+  const mtu = Math.min(...sites.map((site) => site.mtu)) - VXLAN_BYTES;
+  return { subnet: blockText(block), reserved: blockText(reserved), mtu };
+}
+
+async function admit(manager: Daemon, outside: readonly Daemon[], sites: readonly Site[]): Promise<void> {
   const addressOf = ({ name }: Daemon) => sites.find((site) => site.name === name)?.address ?? '';
   for (const daemon of outside) {
     const { swarm } = daemon.engine;
@@ -111,6 +143,8 @@ export async function leaveSwarm(daemons: readonly Daemon[]): Promise<readonly S
     facts?.nodes.find(({ id }) => id === membership?.node)?.labels[JOINED];
   const leaving = members.filter((member) => markOf(member) !== undefined);
   if (manager !== undefined && facts !== undefined) checkUnused(manager, facts, leaving);
+  if (manager !== undefined && !leaving.includes(manager) && (await manager.engine.swarm.overlay()) !== null)
+    await again(() => manager.engine.removeNetwork(OVERLAY));
   for (const member of [...leaving.filter((each) => each !== manager), ...leaving.filter((each) => each === manager)]) {
     const { swarm } = member.engine;
     try {
