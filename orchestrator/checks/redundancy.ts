@@ -2,8 +2,8 @@
 // on more nodes than that minority before it commits it. So a vote that was counted wrongly is caught at the commit,
 // and no further fault has to follow.
 //
-// What a node has stored counts for ever: whether it was durable, events do not tell. Once members change, nothing is
-// judged any more.
+// What a node has stored counts for ever: whether it was durable, events do not tell. A new node counts as
+// soon as it is asked to join, because it may vote before that is committed. After that commit nothing is judged.
 
 import type { CommandId, NodeId } from '../../node/contract.ts';
 import type { Check, LabEvent } from '../kinds.ts';
@@ -18,14 +18,17 @@ class Redundancy {
   committed = 0;
   #changed = false;
   readonly #nodes: ReadonlyMap<NodeId, { committed: number; readonly placed: Map<number, CommandId | null> }>;
+  readonly #voters: Set<NodeId>;
   readonly #least: number;
 
-  constructor(members: readonly NodeId[]) {
-    this.#nodes = new Map(members.map((id) => [id, { committed: 0, placed: new Map<number, CommandId | null>() }]));
+  constructor(nodes: readonly NodeId[], members: readonly NodeId[]) {
+    this.#voters = new Set(members);
+    this.#nodes = new Map(nodes.map((id) => [id, { committed: 0, placed: new Map<number, CommandId | null>() }]));
     this.#least = Math.floor((members.length - 1) / 2) + 1;
   }
 
   observe(event: LabEvent): void {
+    if (event.type === 'submitted') for (const id of event.command.op.add) this.#voters.add(id);
     const node = this.#nodes.get(event.node);
     if (node === undefined || this.#changed) return;
     if (event.type === 'placed') node.placed.set(event.at.slot, event.id);
@@ -42,7 +45,7 @@ class Redundancy {
 
   #judge(id: CommandId, slot: number, node: NodeId, atMs: number): void {
     const holders = [...this.#nodes].flatMap(([holder, { committed, placed }]) =>
-      committed >= slot || placed.get(slot) === id ? holder : [],
+      this.#voters.has(holder) && (committed >= slot || placed.get(slot) === id) ? holder : [],
     );
     if (holders.length >= this.#least) return;
     this.complaints.add(() => ({
@@ -60,7 +63,10 @@ export const redundancy: Check = {
   summary: 'a committed command is stored by more nodes than may lose their disks, where the protocol survives that',
   claim: NAME.claim,
   begin(plan) {
-    const check = new Redundancy(membersOf(plan));
+    const check = new Redundancy(
+      plan.nodes.map(({ id }) => id),
+      membersOf(plan),
+    );
     return {
       observe: (event) => check.observe(event),
       finish: () => check.complaints.verdict(NAME, `enough nodes stored each of ${counted(check.committed, 'slot')}`),

@@ -59,6 +59,8 @@ describe('options', () => {
       expect(problemsOf(change)).toEqual([]);
     for (const change of [{ window: 4_097 }, { interval: 1_000_001 }]) expect(problemsOf(change)).toHaveLength(1);
     expect(problemsOf({ timeoutMs: 204 })).toEqual([expect.stringMatching(/^warning timeoutMs 204 ms is no more/)]);
+    const near = { ...facts, oneWayMs: {}, fsyncMs: 0 };
+    expect([9, 10].map((timeoutMs) => resolve({ ...DEFAULTS, timeoutMs }, near).problems.length)).toEqual([1, 0]);
     expect(problemsOf({ timeoutMs: 1 })).toEqual([expect.stringMatching(/^warning timeoutMs 1 ms/)]);
   });
 

@@ -41,6 +41,7 @@ export const DEFAULTS: Options = {
 };
 
 const MIN_TIMEOUT_MS = 200;
+const BUSY_MS = 10;
 const LITERAL_TIMEOUT_MS = 1_000;
 /**
  * Round trips in a timeout. Reading, a fetch and a retransmission take four; the rest leaves room for lost messages.
@@ -83,7 +84,8 @@ function resolveTimeout(options: Options, facts: Facts, problems: Problems): num
       `${timeoutMs} ms is no more than two of the largest round trips (${roundTrip} ms with a durable write): ` +
         `leaders are given up before they can finish; auto takes ${automatic}`,
     );
-  }
+  } else if (timeoutMs < BUSY_MS)
+    problems.warn('timeoutMs', `${timeoutMs} ms is less than a busy node takes to answer, and it never grows`);
   return timeoutMs;
 }
 
