@@ -1,5 +1,5 @@
-// Makes a swarm of machines with an overlay network, and undoes it. Labels in the swarm itself say what the lab has done,
-// so that it never takes a daemon out of a swarm that somebody else has put it in.
+// Makes a swarm of machines with an overlay network, and undoes it. Labels in the swarm itself say what the lab has
+// done, so that it never takes a daemon out of a swarm that somebody else has put it in.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { assert } from '../../../node/assert.ts';
