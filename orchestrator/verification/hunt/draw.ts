@@ -4,6 +4,7 @@ import type { AnyProtocol, Json } from '../../../node/contract.ts';
 import { randomStream } from '../../../node/kit/random.ts';
 import { changesMembers, mergeOptions, survivesLostDisk, transfersLeadership } from '../../../node/options.ts';
 import type { Fault, Plan } from '../../kinds.ts';
+import { factsOf } from '../../metrics/closed-form/facts.ts';
 import { CASE_VERSION, prepare } from './case.ts';
 import type { HuntCase, HuntFault } from './case.ts';
 import { Dice } from './dice.ts';
@@ -172,12 +173,13 @@ export function drawCase(
   const asked = { ...drawn, options: varied };
   const { periodMs, plan } = prepare(protocol, { ...asked, ...NO_FAULTS }, []);
   const turns = new Dice(randomStream(seed, 'hunt', 'turns'));
+  const electionMs = protocol.election?.(plan.options, factsOf(plan, 0))?.timeoutMs[1] ?? periodMs;
   const cluster = {
     ...asked,
     everyCommand: varied === options && keepsUp(protocol, plan, asked),
     patient: turns.chance(0.7),
     // Much less than an election timeout, or leaders could not be heard in time.
-    turnMs: turns.chance(0.4) ? 0 : Math.round(turns.scaled(0.5, Math.min(60, periodMs / 6)) * 10) / 10,
+    turnMs: turns.chance(0.4) ? 0 : Math.round(turns.scaled(0.5, Math.min(60, periodMs / 6, electionMs / 6)) * 10) / 10,
   };
   const fromMs = dice.chance(0.3) ? 10 : 1_000;
   const healMs = Math.round(fromMs + dice.between(0.5, 1.5) * Math.min(20_000, Math.max(6_000, 30 * periodMs)));
