@@ -202,11 +202,12 @@ export class Consensus {
     const { lastIndex } = this.ledger;
     let start = first;
     let end: number;
+    let room = this.settings.mostMessages ?? Infinity;
     do {
       end = this.endOfBatch(start);
       this.sendRange(to, start - 1, end);
       start = Math.min(end + 1, lastIndex);
-    } while (end < lastIndex);
+    } while (end < lastIndex && --room > 0);
   }
 
   /** A message carries entries of one view only, so its header says the view of each. */

@@ -28,4 +28,6 @@ export type Settings = {
   readonly mostBytes: number;
   /** How many entries to expect in a message at the start. */
   readonly firstBatch: number;
+  /** How many messages leave for one node at a time; absent: all that it lacks. */
+  readonly mostMessages?: number;
 };

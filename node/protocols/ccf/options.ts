@@ -43,6 +43,8 @@ const TIMES = ['consensus.message_timeout', 'consensus.election_timeout', 'ledge
 const COUNTS = ['consensus.max_uncommitted_tx_count', 'ledger_signatures.tx_count'] as const;
 /** CCF begins with one, and needs seconds to fill its messages. */
 const FIRST_BATCH = 100;
+/** A node reassembles 16 messages at a time. Of a longer burst whose datagrams mix, it loses the first ones. */
+const MOST_MESSAGES = 12;
 /** Message timeouts and round trips in an election timeout: half of it has to leave time for lost messages. */
 const PERIODS = 10;
 
@@ -63,6 +65,7 @@ export function settingsOf(options: Options, mostBytes: number): Settings {
     checkQuorum: options.checkQuorum,
     mostBytes,
     firstBatch: FIRST_BATCH,
+    mostMessages: MOST_MESSAGES,
   };
 }
 
