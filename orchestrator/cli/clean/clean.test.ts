@@ -29,7 +29,7 @@ function idle(mark: string): ChildProcess & { readonly pid: number } {
   const child = spawn(process.execPath, ['-e', IDLE, mark], { stdio: 'ignore' });
   children.push(child);
   // spawn() returns in the middle of exec, when the kernel still shows an empty command line.
-  for (const endMs = Date.now() + 60_000; Date.now() < endMs && !commandOf(child.pid ?? 0)?.includes(mark);)
+  for (let waitedMs = 0; waitedMs < 60_000 && commandOf(child.pid ?? 0) === ''; waitedMs++)
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);
   return child as ChildProcess & { readonly pid: number };
 }
