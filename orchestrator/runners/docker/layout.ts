@@ -58,14 +58,17 @@ export function layoutIn(plan: Plan, network: RunNetwork): Layout {
 
 /**
  * Lines for `ip -batch` that give a host the addresses of all its client regions. An overlay network delivers only to
- * the first address of a container, so the others are routed over it.
+ * the first address of a container, so the others are routed over it: onlink, because a container that is being
+ * attached again finds no route to anywhere yet.
  */
 export function completion({ network, hosts }: Layout, host: NetworkHost, device: string): readonly string[] {
   if (network === 'host') return [];
   return hosts.flatMap(({ id, sources }) => {
     const [first, ...more] = Object.values(sources);
     if (id === host.id) return more.map((address) => `addr add ${address}/${network.block.bits} dev ${device}`);
-    return network.isOverlay === true ? more.map((address) => `route add ${address} via ${first} dev ${device}`) : [];
+    return network.isOverlay === true
+      ? more.map((address) => `route add ${address} via ${first} dev ${device} onlink`)
+      : [];
   });
 }
 
