@@ -193,8 +193,9 @@ export class CcfNode implements Machine<Json, never>, ConsensusHost {
     consensus.flush();
   }
 
+  /** A primary whose removal is committed names its successor by itself, once that can win without its vote. */
   transferLeadership(): void {
-    if (this.consensus.isLeader) this.consensus.nominateSuccessor();
+    if (this.consensus.isLeader && this.consensus.retirement.phase !== 'Completed') this.consensus.nominateSuccessor();
   }
 
   status(): Status {
