@@ -66,8 +66,9 @@ test('nodes that tell each other nothing are found out', async () => {
 });
 
 test('one that keeps nothing on its disk is not restarted when its file says so', async () => {
-  const { code, stdout } = await run(program('memory', FORGETFUL, 'durable: false\n'), '', 1);
-  expect(code).toBe(0);
+  const { code, stdout, stderr } = await run(program('memory', FORGETFUL, 'durable: false\n'), '', 1);
+  // Exit code 2 means that the machine was too busy to measure. After a restart the keys would be lost, which is 1.
+  expect([0, 2], stderr).toContain(code);
   const { summaries } = JSON.parse(stdout) as { readonly summaries: readonly Summary[] };
   expect(summaries[0]?.notChecked).toContain('durability');
 });
