@@ -27,13 +27,13 @@ function withSigns(again: Summary, { baseline, certificate }: Summary): Summary 
 
 /** made: from the events of the run. */
 export function asRecorded(made: Summary, recorded: Summary): Summary {
-  const again = hasSigns(recorded) ? withSigns(made, recorded) : made;
+  const metrics = Object.fromEntries(Object.entries(made.metrics).filter(([name]) => name in recorded.metrics));
+  const again = { ...(hasSigns(recorded) ? withSigns(made, recorded) : made), metrics };
   if (!isOlder(recorded)) return again;
   const { silentNodes: _, leader, ...known } = again;
   return {
     ...known,
     ...(leader === undefined || recorded.leader === undefined ? {} : { leader }),
-    metrics: Object.fromEntries(Object.entries(again.metrics).filter(([name]) => name in recorded.metrics)),
     outages: again.outages.map((outage, index) => withStalled(outage, recorded.outages[index])),
   };
 }

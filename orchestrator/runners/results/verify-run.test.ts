@@ -43,7 +43,10 @@ test('a run as it was left follows from its events', async () => {
   expect(await differencesOf(recorded)).toEqual([]);
 });
 
-test('a run of an older lab needs no figure that came later, but those that it has must be right', async () => {
+test.each([
+  ['release 0.1.0', false],
+  ['a later lab', true],
+])('a run of %s needs no figure that came since, but those that it has must be right', async (_lab, isLater) => {
   const later = ['answered', 'steady.p50', 'steady.p99', 'fault.max', 'fault.errors', 'reads.p50', 'writes.p50'];
   const older = await altered(
     'summary.csv',
@@ -55,7 +58,8 @@ test('a run of an older lab needs no figure that came later, but those that it h
     false,
   );
   const path = join(older, 'summary.json');
-  const { silentNodes, leader: _, metrics, ...known } = JSON.parse(readFileSync(path, 'utf8')) as Summary;
+  const { silentNodes, leader, metrics, ...first } = JSON.parse(readFileSync(path, 'utf8')) as Summary;
+  const known = isLater ? { ...first, silentNodes, leader } : first;
   expect(silentNodes).toEqual([]);
   const figures = Object.entries(metrics).filter(([name]) => !later.includes(name));
   const write = async (written: object) => {
