@@ -2,7 +2,9 @@
 
 import type { NodeId } from '../../../node/contract.ts';
 import type { Beside, Segment } from '../../kinds.ts';
-import type { Recorded, Trail } from './trail.ts';
+import type { Recorded } from './records.ts';
+import type { Told } from './told.ts';
+import type { Trail } from './trail.ts';
 
 const MAX_BESIDE = 24;
 
@@ -12,7 +14,7 @@ const MAX_BESIDE = 24;
  */
 export function messagesBeside(
   trail: Trail,
-  told: Iterable<Recorded>,
+  told: Told,
   placed: Recorded | null,
   path: readonly Segment[],
 ): readonly Beside[] {
@@ -20,7 +22,10 @@ export function messagesBeside(
   const [first, final] = [hops[0], hops.at(-1)];
   if (first === undefined || final === undefined) return [];
   const names = new Set(hops.map(({ message = '' }) => message));
-  const taken = new Set(hops.map(({ from, to }) => pair(from, to)));
+  const taken = new Map<NodeId, (NodeId | null)[]>();
+  const take = (from: NodeId, to: NodeId | null) => taken.set(from, [...(taken.get(from) ?? []), to]);
+  const isFree = (from: NodeId, to: NodeId) => taken.get(from)?.includes(to) !== true;
+  for (const { from, to } of hops) take(from, to);
   const found: Beside[] = [];
   const add = (sent: Recorded | null): void => {
     const peer = sent?.peer ?? null;
@@ -28,11 +33,11 @@ export function messagesBeside(
       sent === null ||
       peer === null ||
       !names.has(sent.name ?? '') ||
-      taken.has(pair(sent.node, peer)) ||
+      !isFree(sent.node, peer) ||
       found.length >= MAX_BESIDE
     )
       return;
-    taken.add(pair(sent.node, peer));
+    take(sent.node, peer);
     found.push({
       from: sent.node,
       to: peer,
@@ -44,13 +49,10 @@ export function messagesBeside(
   const within = ({ atMs }: Recorded) => atMs >= first.fromMs && atMs <= final.toMs;
   for (let at = placed; at !== null && at.atMs <= first.fromMs; at = trail.after(at))
     if (at.kind === 'sent' && within(at)) add(at);
-  for (const received of told) {
+  told.each(isFree, (received) => {
     const sent = received.other;
     if (sent !== null && within(sent) && within(received)) add(sent);
-  }
+    return received.atMs > final.toMs;
+  });
   return found;
-}
-
-function pair(from: NodeId, to: NodeId | null): string {
-  return `${from} ${to}`;
 }

@@ -2,7 +2,8 @@
 // the leader's answer where that came first.
 
 import type { CommandId, NodeId, Position } from '../../../node/contract.ts';
-import type { Recorded, Trail } from './trail.ts';
+import type { Recorded } from './records.ts';
+import type { Trail } from './trail.ts';
 
 export type Asked = {
   readonly id: CommandId;

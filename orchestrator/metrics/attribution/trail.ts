@@ -4,44 +4,25 @@
 
 import type { CommandId, NodeId } from '../../../node/contract.ts';
 import type { LabEvent } from '../../kinds.ts';
-
-type Kind = 'arrived' | 'placed' | 'committed' | 'sent' | 'received' | 'durable';
-/**
- * order: place among all events. index: place among the events of its node. missing: how many events of this node are
- * missing up to here.
- */
-export type Recorded = {
-  readonly kind: Kind;
-  readonly order: number;
-  readonly index: number;
-  readonly atMs: number;
-  readonly node: NodeId;
-  readonly missing: number;
-  /** The other node of a message that was sent or received, or the node that forwarded a command. */
-  readonly peer: NodeId | null;
-  /** The name of a message that was sent. */
-  readonly name: string | null;
-  readonly id: CommandId | null;
-  readonly slot: number;
-  readonly epoch: number;
-  readonly tookMs: number;
-  /** The record at the other end of a message; null where it was not seen or is no longer kept. */
-  other: Recorded | null;
-};
+import { KINDS, type Recorded, Records } from './records.ts';
 
 type Line = {
-  readonly records: Recorded[];
-  readonly sent: Map<number, Recorded>;
+  /** The orders of the node's records. */
+  readonly orders: number[];
+  /** The frames that it sent, which ascend, and the orders of their records. */
+  readonly frames: number[];
+  readonly sent: number[];
   dropped: number;
   sequence: number | null;
   missing: number;
 };
 
+/** Orders. Where a list outlives its first records, it holds these themselves. */
+type List = (number | Recorded)[];
+
 /** When there are more records than this, the older half is dropped. */
 const MAX_RECORDS = 250_000;
-const KINDS: ReadonlySet<string> = new Set<Kind>(['arrived', 'placed', 'committed', 'sent', 'received', 'durable']);
 
-/** A number, because it is looked up several times as fast as a text. */
 function frameKey(life: number, frame: number): number {
   return (life - 1) * 2 ** 32 + frame;
 }
@@ -49,10 +30,9 @@ function frameKey(life: number, frame: number): number {
 export class Trail {
   readonly #keepMs: number;
   readonly #lines = new Map<NodeId, Line>();
-  #all: Recorded[] = [];
-  #order = 0;
-  readonly #byCommand = new Map<CommandId, Recorded[]>();
-  readonly #bySlot = new Map<number, Recorded[]>();
+  readonly records = new Records();
+  readonly #byCommand = new Map<CommandId, List>();
+  readonly #bySlot = new Map<number, List>();
   #forgotMs = 0;
 
   /** keepMs: how long a command can be open. */
@@ -62,34 +42,40 @@ export class Trail {
 
   /** Takes the events of the nodes, in order of atMs. */
   observe(event: LabEvent): void {
+    const { type, sequence } = event;
     const line = this.#lineOf(event.node);
-    if (line.sequence !== null && event.sequence > line.sequence + 1)
-      line.missing += event.sequence - line.sequence - 1;
-    line.sequence = event.sequence;
-    if (!KINDS.has(event.type)) return;
-    const record = recordOf(event, this.#order++, line.dropped + line.records.length, line.missing);
-    line.records.push(record);
-    this.#all.push(record);
-    if (event.type === 'sent') line.sent.set(frameKey(event.life, event.frame), record);
-    else if (event.type === 'received') {
-      const sent = this.#lineOf(event.peer).sent.get(frameKey(event.peerLife, event.frame));
-      if (sent !== undefined) {
-        record.other = sent;
-        // The first arrival counts; a duplicate adds nothing.
-        sent.other ??= record;
-      }
-    }
-    if (record.id !== null) push(this.#byCommand, record.id, record);
-    if (record.kind === 'committed') push(this.#bySlot, record.slot, record);
-    if (this.#all.length > MAX_RECORDS || event.atMs - this.#forgotMs > 2 * this.#keepMs) this.#forget(event.atMs);
+    if (line.sequence !== null && sequence > line.sequence + 1) line.missing += sequence - line.sequence - 1;
+    line.sequence = sequence;
+    const kind = (KINDS as readonly string[]).indexOf(type);
+    if (kind < 0) return;
+    const { records } = this;
+    const id = type === 'arrived' || type === 'placed' ? event.id : type === 'committed' ? event.command?.id : null;
+    const order = records.add(event, kind, id ?? null, line.dropped + line.orders.length, line.missing);
+    line.orders.push(order);
+    if (type === 'sent') {
+      line.frames.push(frameKey(event.life, event.frame));
+      line.sent.push(order);
+    } else if (type === 'received') {
+      const { frames, sent } = this.#lineOf(event.peer);
+      const key = frameKey(event.peerLife, event.frame);
+      const place = countBelow(frames, key);
+      if (frames[place] === key) records.connect(sent[place]!, order);
+    } else if (type === 'committed') push(this.#bySlot, event.at.slot, order);
+    if (typeof id === 'string') push(this.#byCommand, id, order);
+    if (records.end - records.first > MAX_RECORDS || event.atMs - this.#forgotMs > 2 * this.#keepMs)
+      this.#forget(event.atMs);
+  }
+
+  get nodes(): number {
+    return this.#lines.size;
   }
 
   ofCommand(id: CommandId): readonly Recorded[] {
-    return this.#byCommand.get(id) ?? [];
+    return this.#recordsOf(this.#byCommand.get(id) ?? []);
   }
 
   commitsOf(slot: number): readonly Recorded[] {
-    return this.#bySlot.get(slot) ?? [];
+    return this.#recordsOf(this.#bySlot.get(slot) ?? []);
   }
 
   /** The record before this one at its node; null where none is kept. */
@@ -101,65 +87,64 @@ export class Trail {
     return this.#at(record.node, record.index + 1);
   }
 
-  /** The records of all nodes from one to another, both included, in the order observed. */
-  between(from: Recorded, to: Recorded): readonly Recorded[] {
-    const first = this.#all[0]?.order ?? 0;
-    return this.#all.slice(Math.max(0, from.order - first), to.order - first + 1);
+  #recordsOf(list: List): readonly Recorded[] {
+    return list.map((item) => (typeof item === 'number' ? this.records.get(item) : item));
   }
 
   #at(node: NodeId, index: number): Recorded | null {
     const line = this.#lines.get(node);
-    return line?.records[index - line.dropped] ?? null;
+    const order = line?.orders[index - line.dropped];
+    return order === undefined ? null : this.records.get(order);
   }
 
   #lineOf(node: NodeId): Line {
     const known = this.#lines.get(node);
     if (known !== undefined) return known;
-    const line = { records: [], sent: new Map<number, Recorded>(), dropped: 0, sequence: null, missing: 0 };
+    const line = { orders: [], frames: [], sent: [], dropped: 0, sequence: null, missing: 0 };
     this.#lines.set(node, line);
     return line;
   }
 
   #forget(nowMs: number): void {
     this.#forgotMs = nowMs;
-    const tooMany = this.#all.length > MAX_RECORDS ? (this.#all[this.#all.length >> 1] as Recorded).atMs : -Infinity;
-    const sinceMs = Math.max(nowMs - this.#keepMs, tooMany);
-    const kept = (record: Recorded) => record.atMs >= sinceMs;
-    this.#all = this.#all.filter(kept);
+    const { records } = this;
+    const count = records.end - records.first;
+    const halfMs = count > MAX_RECORDS ? records.atMs(records.first + (count >> 1)) : -Infinity;
+    const sinceMs = Math.max(nowMs - this.#keepMs, halfMs);
+    let { first } = records;
+    while (records.atMs(first) < sinceMs) first++;
     for (const line of this.#lines.values()) {
-      const first = line.records.findIndex(kept);
-      line.dropped += line.records.splice(0, first < 0 ? line.records.length : first).length;
-      line.sent.forEach((record, key) => kept(record) || line.sent.delete(key));
+      line.dropped += line.orders.splice(0, countBelow(line.orders, first)).length;
+      line.frames.splice(0, line.sent.splice(0, countBelow(line.sent, first)).length);
     }
-    this.#byCommand.forEach((records, id) => kept(records.at(-1) as Recorded) || this.#byCommand.delete(id));
-    this.#bySlot.forEach((records, slot) => kept(records.at(-1) as Recorded) || this.#bySlot.delete(slot));
+    this.#shorten(this.#byCommand, first);
+    this.#shorten(this.#bySlot, first);
+    records.forgetBefore(first);
+  }
+
+  #shorten<Key>(lists: Map<Key, List>, first: number): void {
+    lists.forEach((list, key) => {
+      if ((list.at(-1) as number) < first) lists.delete(key);
+      else
+        list.forEach((item, place) => {
+          if (typeof item === 'number' && item < first) list[place] = this.records.get(item);
+        });
+    });
   }
 }
 
-function push<Key>(map: Map<Key, Recorded[]>, key: Key, record: Recorded): void {
-  const list = map.get(key);
-  if (list === undefined) map.set(key, [record]);
-  else list.push(record);
+function push<Key>(lists: Map<Key, List>, key: Key, order: number): void {
+  const list = lists.get(key);
+  if (list === undefined) lists.set(key, [order]);
+  else list.push(order);
 }
 
-function recordOf(event: LabEvent, order: number, index: number, missing: number): Recorded {
-  const { type, atMs, node } = event;
-  const at = type === 'placed' || type === 'committed' ? event.at : null;
-  const forwarder = type === 'arrived' ? event.from : null;
-  const committed = type === 'committed' ? event.command?.id : null;
-  return {
-    order,
-    index,
-    missing,
-    kind: type as Kind,
-    atMs,
-    node,
-    peer: type === 'sent' || type === 'received' ? event.peer : (forwarder ?? null),
-    name: type === 'sent' ? (event.message ?? '') : null,
-    id: type === 'arrived' || type === 'placed' ? event.id : (committed ?? null),
-    slot: at?.slot ?? 0,
-    epoch: at?.epoch ?? 0,
-    tookMs: type === 'durable' ? event.tookMs : 0,
-    other: null,
-  };
+function countBelow(ascending: readonly number[], bound: number): number {
+  let low = 0;
+  for (let high = ascending.length; low < high;) {
+    const middle = (low + high) >>> 1;
+    if (ascending[middle]! < bound) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }

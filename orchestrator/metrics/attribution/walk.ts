@@ -9,8 +9,10 @@
 import type { NodeId } from '../../../node/contract.ts';
 import type { Beside, PartName, Segment } from '../../kinds.ts';
 import { messagesBeside } from './beside.ts';
+import type { Recorded } from './records.ts';
 import { enteredBefore, servedBy, type Asked } from './served.ts';
-import type { Recorded, Trail } from './trail.ts';
+import { Told } from './told.ts';
+import type { Trail } from './trail.ts';
 
 /** turnMs: how long a turn of a node may take. byClock: whether the protocol waits by the clock. */
 export type Rules = { readonly turnMs: number; readonly byClock: boolean };
@@ -34,8 +36,8 @@ export class Walker {
   #asked!: Asked;
   #segments: Segment[] = [];
   /** Messages from nodes that knew of the command, and those from nodes that knew it had reached the leader. */
-  #forwards: Set<Recorded> | null = null;
-  #told = new Set<Recorded>();
+  #forwards: Told | null = null;
+  #told!: Told;
   #entry!: Recorded;
   #answer!: Recorded;
   #leader: Recorded | null = null;
@@ -67,7 +69,7 @@ export class Walker {
     this.#answer = answer;
     this.#forwards = null;
     const taken = this.#leader === null ? null : this.#taken(this.#leader);
-    this.#told = taken === null ? this.#ofForward() : this.#toldSince(taken, answer);
+    this.#told = taken === null ? this.#ofForward() : this.#toldSince(taken);
     this.#hop('reply', answer.node, 'clients', answer.atMs, repliedMs);
     if (answer !== served.entry) this.#untilEntry(this.#decision(answer));
     this.#hop('client', 'clients', entry.node, attempt.atMs, entry.atMs);
@@ -104,28 +106,14 @@ export class Walker {
   }
 
   /** Computed only when needed: most commands arrive at their leader by name. */
-  #ofForward(): Set<Recorded> {
-    this.#forwards ??= this.#toldSince(this.#entry, this.#answer);
+  #ofForward(): Told {
+    this.#forwards ??= this.#toldSince(this.#entry);
     return this.#forwards;
   }
 
-  /**
-   * All messages up to the answer whose senders had heard, directly or not, from the node of `begin` since that record.
-   */
-  #toldSince(begin: Recorded, answer: Recorded): Set<Recorded> {
-    const since = new Map<NodeId, number>([[begin.node, begin.order]]);
-    const told = new Set<Recorded>();
-    for (const record of this.#trail.between(begin, answer)) {
-      this.looked++;
-      if (record.kind !== 'received') continue;
-      const sent = record.other;
-      if (sent === null || sent.order < (since.get(sent.node) ?? Infinity)) continue;
-      if (!since.has(record.node)) since.set(record.node, record.order);
-      // A message that only forwards another command says nothing about this one.
-      const after = this.#trail.after(record);
-      if (after?.kind !== 'arrived' || after.peer !== record.peer || after.id === this.#asked.id) told.add(record);
-    }
-    return told;
+  #toldSince(begin: Recorded): Told {
+    this.looked += Math.max(0, this.#answer.order + 1 - Math.max(begin.order, this.#trail.records.first));
+    return new Told(this.#trail, this.#asked.id, begin, this.#answer);
   }
 
   /**
@@ -172,7 +160,7 @@ export class Walker {
       this.looked++;
       const cause =
         (at === placed && at === this.#leader) ||
-        (at.kind === 'received' && this.#told.has(at)) ||
+        this.#told.has(at) ||
         (at.kind === 'durable' && placed !== null && placed.atMs <= at.atMs - at.tookMs + this.#rules.turnMs);
       if (!cause) continue;
       if (this.#rules.byClock && placed !== null && effect.atMs - at.atMs > this.#rules.turnMs) return placed;
@@ -252,9 +240,7 @@ export class Walker {
    */
   #likeliest(sent: Recorded, durable: Recorded | null): Recorded | null {
     const untilMs = durable === null ? sent.atMs : durable.atMs - durable.tookMs + this.#rules.turnMs;
-    const told = [...this.#told].filter(
-      ({ node, order, atMs }) => node === sent.node && order < sent.order && atMs <= untilMs,
-    );
+    const told = this.#told.at(sent.node, sent.order).filter(({ atMs }) => atMs <= untilMs);
     const name = told.at(-1)?.other?.name;
     return told.find((record) => record.other?.name === name) ?? null;
   }
@@ -340,7 +326,7 @@ export class Walker {
 
   /** The first message that tells of the command, from the entry node if there is one, otherwise from any node. */
   #firstTold(at: NodeId, before: number): Recorded | null {
-    const told = [...this.#ofForward()].filter(({ node, order }) => node === at && order < before);
+    const told = this.#ofForward().at(at, before);
     return told.find(({ peer }) => peer === this.#entry.node) ?? told[0] ?? null;
   }
 
