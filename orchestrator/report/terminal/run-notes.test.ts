@@ -151,6 +151,12 @@ describe('the sentences', () => {
     `);
   });
 
+  test('do not tell a timeout as the time of a commit', () => {
+    expect(sentencesOf([summary({ label: 'yasp' }, { 'steady.p50': ms(5000, { bound: '>' }) })])).toEqual([
+      'yasp did not answer half of the commands within 5.0 s.',
+    ]);
+  });
+
   test('tell reads from writes where they differ', () => {
     const [same, apart] = [2, 80].map((readMs) =>
       sentencesOf([summary({}, { 'reads.p50': readMs, 'writes.p50': 80 })]).join(' '),

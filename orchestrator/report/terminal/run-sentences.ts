@@ -2,7 +2,7 @@
 // cost. Another one names the leader that they began with, since its place decides more than the protocol does.
 
 import { duration, lowerMedian } from '../../format/figures.ts';
-import { groupsOf, type Group, valueOf } from '../../format/groups.ts';
+import { figureOf, groupsOf, type Group, valueOf } from '../../format/groups.ts';
 import type { Outage, Summary } from '../../kinds.ts';
 import { countedRuns } from '../../studies/excluded-runs.ts';
 import { changesOfLeader, leaderSentences, readsApart } from '../run-facts.ts';
@@ -31,10 +31,11 @@ export function sentencesOf(summaries: readonly Summary[]): readonly string[] {
 function sentenceOf(group: Group): readonly string[] {
   const p50Ms = valueOf(group, 'steady.p50');
   if (p50Ms === null) return [];
-  return [
-    `${group.label} commits in ${duration(p50Ms)}${readsAndWrites(group)}` +
-      `${besideOptimum(group, p50Ms)}${leaderChanged(group)}${worstOutage(group)}.`,
-  ];
+  const speed =
+    figureOf(group, 'steady.p50').bound === '>'
+      ? `did not answer half of the commands within ${duration(p50Ms)}`
+      : `commits in ${duration(p50Ms)}${readsAndWrites(group)}${besideOptimum(group, p50Ms)}`;
+  return [`${group.label} ${speed}${leaderChanged(group)}${worstOutage(group)}.`];
 }
 
 function besideOptimum(group: Group, p50Ms: number): string {
