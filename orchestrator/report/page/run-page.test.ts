@@ -71,6 +71,12 @@ describe('the sentence on top', () => {
     expect(headlineOf(renderPage(calm))).toMatch(
       /^raft commits in \d+ ms(, the optimum| \(optimum \d+ ms\)) ?; stick commits in [\d,]+ ms/,
     );
+    const [first] = calm as [RunRecord];
+    const timedOut = { value: 5000, unit: 'ms', bound: '>' } as const;
+    const metrics = { ...first.summary.metrics, 'steady.p50': timedOut, 'commit.p50': timedOut };
+    expect(headlineOf(renderPage([{ ...first, summary: { ...first.summary, metrics } }]))).toContain(
+      'raft commits in more than 5,000 ms',
+    );
   });
 
   test('calls no gap an outage in which nobody waited for a commit', () => {

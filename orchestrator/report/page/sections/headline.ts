@@ -4,7 +4,7 @@
 
 import { counted } from '../../../format/text.ts';
 import { isViolation } from '../../../judge.ts';
-import type { Outage, Plan } from '../../../kinds.ts';
+import type { Figure, Outage, Plan } from '../../../kinds.ts';
 import { violatedClaims } from '../../../studies/excluded-runs.ts';
 import { formatNumber } from '../../charts/scale.ts';
 import { html, type Html } from '../../html/html.ts';
@@ -46,16 +46,18 @@ function fromLeastToMost(groups: readonly RunGroup[]): Html | null {
   const metric = hasOutages ? 'outage' : latencyFiguresOf(summaries).p50;
   const known = groups
     .flatMap(({ label, shown }) => {
-      const value = shown.summary.metrics[metric]?.value ?? null;
-      return value === null ? [] : [{ label, value }];
+      const figure = shown.summary.metrics[metric];
+      const value = figure?.value ?? null;
+      return value === null ? [] : [{ label, value, figure }];
     })
     .sort((a, b) => a.value - b.value);
   const [least, most] = [known[0], known.at(-1)];
   if (least === undefined || most === undefined) return null;
   const what = hasOutages ? 'Outages last' : 'Commits take';
-  const [from, to] = [least, most].map(
-    ({ label, value }) => html`${milliseconds(value)} (<strong>${label}</strong>)`,
-  ) as [Html, Html];
+  const [from, to] = [least, most].map(({ label, figure }) => html`${inWords(figure)} (<strong>${label}</strong>)`) as [
+    Html,
+    Html,
+  ];
   return html`${what} from ${from} to ${to}.`;
 }
 
@@ -125,7 +127,11 @@ function figureOf(group: RunGroup): string {
 }
 
 function latencyOf({ shown: { summary } }: RunGroup): string {
-  return milliseconds(summary.metrics[latencyFiguresOf([summary]).p50]?.value ?? 0);
+  return inWords(summary.metrics[latencyFiguresOf([summary]).p50]);
+}
+
+function inWords(figure: Figure | undefined): string {
+  return `${figure?.bound === '>' ? 'more than ' : ''}${milliseconds(figure?.value ?? 0)}`;
 }
 
 function milliseconds(ms: number): string {
