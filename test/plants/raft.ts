@@ -22,6 +22,21 @@ export const RAFT_PLANTS: readonly Plant[] = [
     to: 'return progress.matchIndex;',
   },
   {
+    error: 'a leader believes an answer from before the loss of a disk',
+    scenario: 'lost-disk-late-reply',
+    file: '/node/protocols/raft/followers.ts',
+    beyondHunts: 'needs an answer that is overtaken by one of the next life, and then the loss of the leader',
+    from: "return this.hasVote(progress) ? null : 'old';",
+    to: 'return null;',
+  },
+  {
+    error: 'a leader takes the second loss of a disk for the first',
+    scenario: 'lost-disk-twice',
+    file: '/node/protocols/raft/followers.ts',
+    from: 'if (reply.recovery === progress.recovery?.number)',
+    to: 'if (progress.recovery !== null)',
+  },
+  {
     error: 'the vote is forgotten at a restart',
     scenario: 'restart-vote',
     file: '/node/protocols/raft/server.ts',
