@@ -49,3 +49,12 @@ test.each<[string, readonly Action[], readonly Action[]]>([
 test('nothing starts a node again where nodes never restart', () => {
   expect(observing(new ActiveFaults(false), [failing, stop]).undo()).toEqual([repaired]);
 });
+
+test('a replacement names the node that leaves, though it begins at the spare', () => {
+  const active = new ActiveFaults();
+  const at = { atMs: 0, node: 'lab', life: 0, sequence: 0 } as const;
+  active.observe({ ...at, type: 'fault', phase: 'begin', name: 'replace-node', index: 0, nodes: ['n4'] });
+  const op = { type: 'reconfigure', add: ['n4'], remove: ['n2'] } as const;
+  active.observe({ ...at, type: 'submitted', command: { id: 'lab1:1', op } });
+  expect(active.rowOf(0)?.sides).toBe('n2 -> n4');
+});

@@ -1,14 +1,14 @@
 // Knows which faults of a cluster are on, and what would undo them. A fault is on as long as something that it took
 // away has not been given back: by its own end, by another fault such as restart, or by healing.
 
-import type { NodeId } from '../../../node/contract.ts';
+import type { Command, NodeId, Reconfigure } from '../../../node/contract.ts';
 import type { Action, LabEvent } from '../../kinds.ts';
 
 /** A fault that is on. */
 export type FaultRow = {
   readonly name: string;
   readonly nodes: readonly NodeId[];
-  /** Of a partition, such as 'n1 n2 | n3'. */
+  /** Of a partition, such as 'n1 n2 | n3', or of a replacement: 'n2 -> n4'. */
   readonly sides?: string;
   readonly sinceMs: number;
 };
@@ -120,7 +120,7 @@ export class ActiveFaults {
       this.#index = event.index;
       const { name, nodes, sides, atMs } = event;
       this.#begun.set(event.index, { name, nodes, ...(sides === undefined ? {} : { sides }), sinceMs: atMs });
-    } else if (event.type === 'submitted') this.#changes.set(event.command.id, event.command.op.remove);
+    } else if (event.type === 'submitted') this.#submitted(event.command);
     else if (event.type === 'answered' && event.reply.outcome === 'ok') {
       for (const node of this.#changes.get(event.id) ?? []) {
         this.#left.add(node);
@@ -135,6 +135,14 @@ export class ActiveFaults {
       ))
         if (this.#restartable || !key.startsWith('up ')) this.#undo.set(key, { index: this.#index, action });
     }
+  }
+
+  /** A replacement begins at the spare, so only its change of membership tells who leaves. */
+  #submitted({ id, op: { add, remove } }: Command<Reconfigure>): void {
+    this.#changes.set(id, remove);
+    const row = this.#begun.get(this.#index);
+    if (row !== undefined && row.sides === undefined && row.nodes.includes(add[0] ?? '') && remove.length > 0)
+      this.#begun.set(this.#index, { ...row, sides: `${remove.join(' ')} -> ${add.join(' ')}` });
   }
 
   /** null: it has not begun. */
