@@ -40,7 +40,7 @@ export type Submitted = { readonly reply: Reply; readonly node: NodeId | null; r
 export type FaultBegun = {
   readonly name: string;
   readonly nodes: readonly NodeId[];
-  /** Of a partition, such as 'n1 n2 | n3'. */
+  /** Of a partition, such as 'n1 n2 | n3', of a hand-over or of a replacement: 'n2 -> n4'. */
   readonly sides?: string;
   readonly endsAfterMs: number | null;
 };
