@@ -16,8 +16,11 @@ export function addressOf(name: Name): string {
   return `198.19.123.${NAMES.indexOf(name) + 1}`;
 }
 
+/** The project's own kernel has no time namespaces, and only one folder that can hold the store of a daemon. */
+const IN_OUR_KERNEL = process.env['NETEM_KERNEL_INSIDE'] === '1';
+
 export class PlayedMachines {
-  readonly folder = mkdtempSync(join(tmpdir(), 'lab-machines-'));
+  readonly folder = mkdtempSync(join(IN_OUR_KERNEL ? '/var/lib/docker' : tmpdir(), 'lab-machines-'));
   readonly home = join(this.folder, 'near');
   readonly path = process.env['PATH'] ?? '';
   /** The words before a command that is to run at the switch, where the labs do. */
@@ -32,8 +35,10 @@ export class PlayedMachines {
     this.near = ['nsenter', '--target', await hold(this.#holders, ['--net']), '--net'];
     await this.ip(null, 'link set lo up', 'link add switch up type bridge');
     for (const name of NAMES) {
-      const pid = await hold(this.#holders, ['--net', '--mount', '--time', `--monotonic=${AHEAD_S[name]}`, '--fork']);
-      this.#within.set(name, ['nsenter', '--target', pid, '--net', '--mount', '--time']);
+      const own = ['--net', '--mount', ...(IN_OUR_KERNEL ? [] : ['--time'])];
+      const ahead = IN_OUR_KERNEL ? [] : [`--monotonic=${AHEAD_S[name]}`];
+      const pid = await hold(this.#holders, [...own, ...ahead, '--fork']);
+      this.#within.set(name, ['nsenter', '--target', pid, ...own]);
       await this.ip(null, `link add ${name} up master switch type veth peer name cable netns ${pid}`);
       await this.ip(name, `address add ${addressOf(name)}/24 dev cable`, 'link set cable up', 'link set lo up');
       await this.on(name, 'mount -t tmpfs -o mode=755 tmpfs /run');
