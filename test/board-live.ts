@@ -11,7 +11,8 @@ export async function beginAgain(
   { plan, folder: recorded }: FilledRun,
   { folder, env, untilMs }: { readonly folder: string; readonly env: NodeJS.ProcessEnv; readonly untilMs: number },
 ): Promise<Omit<FilledRun, 'summary' | 'revision'>> {
-  const startedAtMs = Date.now() - untilMs;
+  // It never ends, so it must lie outside the time of the recorded runs, at which other tests look.
+  const startedAtMs = Date.now() - 24 * 3_600_000;
   const startedAt = new Date(startedAtMs).toISOString();
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, 'environment.json'), JSON.stringify({ startedAt }));
