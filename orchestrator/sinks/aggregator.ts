@@ -79,6 +79,7 @@ export class Aggregator {
         if (spent !== null) this.#seconds.spent(spent);
         return;
       }
+      case 'placed':
       case 'durable':
         this.#nodes.observe(event);
         return;

@@ -95,3 +95,11 @@ test('the slowest flush of each second is kept, and how many slots a node is beh
     ['n2', 2],
   ]);
 });
+
+test('slots that stand in a log are pending until they are committed', () => {
+  const stream = new Stream();
+  for (const slot of [1, 2, 3]) stream.at(50).placed('n1', `c:${slot}`, slot);
+  stream.at(100).commit('n1', 1, 'c:1', put('k', 'a'));
+  stream.at(1100).commit('n1', 2, 'c:2', put('k', 'a'));
+  expect(named(pointsOf(stream.events), 'node').map(({ fields }) => fields['pending'])).toEqual([3, 2]);
+});
