@@ -9,6 +9,8 @@ import { EventQueue } from '../kit/event-queue.ts';
 
 const EARLY_MS = 0.75;
 const LEAD_MS = 0.3;
+/** The shortest timer takes a millisecond, so running at once is nearer to any wait below half of that. */
+const AT_ONCE_MS = 0.5;
 const LONGEST_TIMEOUT_MS = 60_000;
 
 export class DueQueue {
@@ -27,7 +29,8 @@ export class DueQueue {
 
   at(atMs: number, run: () => void): void {
     this.#queue.push(atMs, run);
-    if (atMs < this.#armedForMs) this.#arm();
+    if (atMs - LEAD_MS < this.#now() + AT_ONCE_MS) while (this.#queue.nextMs <= atMs) this.#queue.pop()?.();
+    else if (atMs < this.#armedForMs) this.#arm();
   }
 
   /** Drops all callbacks that are not due yet. */

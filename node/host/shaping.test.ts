@@ -42,6 +42,21 @@ test('equal delays keep the order in which they were sent', () => {
   expect(left.map((sent) => sent.frame[0])).toEqual(Array.from({ length: 50 }, (_, index) => index));
 });
 
+test('a delay far below the shortest timer waits for none, but overtakes nothing that is due', () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  let nowMs = 0;
+  const queue = new DueQueue(() => nowMs);
+  const ran: string[] = [];
+  queue.at(2, () => ran.push('due'));
+  queue.at(3, () => ran.push('later'));
+  nowMs = 2;
+  queue.at(2.05, () => ran.push('short'));
+  expect(ran).toEqual(['due', 'short']);
+  nowMs = 3;
+  vi.advanceTimersByTime(3);
+  expect(ran).toEqual(['due', 'short', 'later']);
+});
+
 test('a cut loses everything from its start on, and what was in flight arrives', () => {
   const link = { ...PERFECT_LINK, delayMs: 5 };
   const { shaping, left } = shaped({ n2: link });
