@@ -129,4 +129,18 @@ export const CCF_PLANTS: readonly Plant[] = [
     from: "this.leader = null; this.role = 'None';",
     to: '',
   },
+  {
+    error: 'a transaction is called Committed as soon as it is signed',
+    scenario: 'two-configurations',
+    file: '/node/protocols/ccf/transactions.ts',
+    from: 'if (seqno <= ledger.commitIndex) return',
+    to: 'if (seqno <= (ledger.committable.at(-1) ?? ledger.commitIndex)) return',
+  },
+  {
+    error: 'a transaction is called Invalid for a later view that is not committed',
+    scenario: 'verified-prefix',
+    file: '/node/protocols/ccf/transactions.ts',
+    from: 'ledger.termAt(ledger.commitIndex) > view',
+    to: 'ledger.entries.lastTerm > view',
+  },
 ];

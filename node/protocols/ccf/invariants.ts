@@ -3,6 +3,7 @@
 
 import type { NodeId } from '../../contract.ts';
 import type { Consensus } from './consensus.ts';
+import { statusOf, type TransactionStatus } from './transactions.ts';
 
 export class Invariants {
   view = 0;
@@ -12,7 +13,7 @@ export class Invariants {
 
   /** Returns what does not hold since the last call, or null. */
   violationOf(node: Consensus): string | null {
-    const violation = ofState(node) ?? this.ofStep(node);
+    const violation = ofState(node) ?? this.ofStep(node) ?? ofStatus(node);
     this.view = node.view;
     this.commitIndex = node.ledger.commitIndex;
     this.matches = node.isLeader ? new Map([...node.peers].map(([id, peer]) => [id, peer.matchIndex])) : null;
@@ -45,4 +46,26 @@ function ofState({ view, role, ledger, configurations, isRetiredCommitted }: Con
     ({ index, nodes }) => index > 0 && all[index - 1]?.nodes?.join() !== nodes.join(),
   );
   return stray === undefined ? null : `follows a configuration ${stray.index} that its ledger does not have`;
+}
+
+/**
+ * A final answer must follow from committed entries alone. Those are compared among all nodes, so then no two nodes
+ * contradict each other. Asks on both sides of the commit point, where any view from the committed one on may follow.
+ */
+function ofStatus({ view: latest, ledger }: Consensus): string | null {
+  const { commitIndex } = ledger;
+  const first = ledger.termAt(commitIndex);
+  const unless = (view: number, seqno: number, ...allowed: TransactionStatus[]) => {
+    const status = statusOf({ view, seqno }, ledger);
+    return allowed.includes(status)
+      ? null
+      : `has committed ${first}.${commitIndex}, and calls ${view}.${seqno} ${status}`;
+  };
+  if (commitIndex === 0) return null;
+  return (
+    unless(first, commitIndex, 'Committed') ??
+    unless(first + 1, commitIndex, 'Invalid') ??
+    unless(first, commitIndex + 1, 'Pending', 'Unknown') ??
+    unless(latest, commitIndex + 1, 'Pending', 'Unknown')
+  );
 }
