@@ -73,6 +73,18 @@ export class Learner {
     this.lastDecided = Math.max(this.lastDecided, upTo);
   }
 
+  get hasGap(): boolean {
+    return this.lastDecided > this.decidedTo;
+  }
+
+  /** The first `limit` slots that are missing before a decided one. */
+  gaps(limit: number): readonly number[] {
+    const slots: number[] = [];
+    for (let slot = this.decidedTo + 1; slot < this.lastDecided && slots.length < limit; slot++)
+      if (!this.decided.has(slot)) slots.push(slot);
+    return slots;
+  }
+
   /** At most `limit` decided values from a slot on, up to the first one that is forgotten. */
   valuesFrom(first: number, limit: number): readonly Proposal[] {
     const values: Proposal[] = [];

@@ -95,6 +95,7 @@ describe('a message from the network', () => {
     [{ type: 'prepare', ballot: 2 ** 52 + 1, from: 1 }],
     [{ type: 'learn', from: 0, most: 64 }],
     [{ type: 'learn', from: 1, most: -1 }],
+    [{ type: 'learn', from: 1, most: 64, gaps: [[2, 1]] }],
     [{ type: 'accept', ballot: 1024, slots: [[3, 1]] }],
     [{ type: 'accept', ballot: 1024, slots: [[1, 1_000_000]] }],
     [{ type: 'accept', ballot: 1024, slots: [[1]] }],

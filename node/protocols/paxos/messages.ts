@@ -63,8 +63,13 @@ export type ProgressMessage = {
 };
 /** `asks` requests an answer from nodes that are no members, to learn how far a joining node has caught up. */
 export type Gossip = { readonly type: 'gossip'; readonly decidedTo: number; readonly asks: boolean };
-/** `most` limits the number of values in the answer. */
-export type Learn = { readonly type: 'learn'; readonly from: number; readonly most: number };
+/** `most` limits the number of values in the answer. With `gaps`, only the slots of these ranges are wanted. */
+export type Learn = {
+  readonly type: 'learn';
+  readonly from: number;
+  readonly most: number;
+  readonly gaps?: Accept['slots'];
+};
 export type LearnReply = {
   readonly type: 'learnReply';
   readonly decidedTo: number;
@@ -198,7 +203,7 @@ const read = readerByType<Message>({
   heartbeat: isProgress,
   heartbeatReply: isProgress,
   gossip: form({ decidedTo: isNatural, asks: isBoolean }),
-  learn: form({ from: isSlot, most: isNatural }),
+  learn: form({ from: isSlot, most: isNatural, gaps: optional(list(isRange)) }),
   learnReply: form({ decidedTo: isNatural, values: list(isProposal) }),
   state: form({ decidedTo: isNatural }, isStatePart),
   fetch: form({}, isStateFetch),

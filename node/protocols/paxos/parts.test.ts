@@ -105,6 +105,46 @@ test('only an answer that brought progress causes another question', () => {
   expect(sent).toEqual([{ to: 'n2', message: { type: 'learn', from: 3, most: 128 } }]);
 });
 
+test('gaps are asked for at once, and again only after progress or in the next period', () => {
+  const { catchUp, learner, sent } = parts(2);
+  for (const slot of [5, 7]) learner.learn(valueAt(slot));
+  catchUp.noteProgress('n2', 7);
+  catchUp.noteProgress('n2', 8);
+  catchUp.answered('n2', 8, 2);
+  const gaps = [
+    [3, 4],
+    [6, 6],
+  ];
+  expect(sent).toEqual([{ to: 'n2', message: { type: 'learn', from: 3, most: 64, gaps } }]);
+  catchUp.tick();
+  catchUp.noteProgress('n2', 8);
+  expect(sent).toHaveLength(2);
+  for (const slot of [3, 4, 6]) learner.learn(valueAt(slot));
+  learner.advance();
+  catchUp.answered('n2', 7, 2);
+  learner.learn(valueAt(9));
+  catchUp.noteProgress('n2', 9);
+  expect(sent.slice(2)).toMatchObject([{ message: { gaps: [[8, 8]] } }]);
+});
+
+test.each([
+  [64, [3, 4, 6, 9]],
+  [3, [3, 4, 6]],
+])('an answer with room for %i values holds only the gaps that are decided here', (most, slots) => {
+  const { catchUp, sent } = parts(9);
+  catchUp.answer('n2', {
+    type: 'learn',
+    from: 3,
+    most,
+    gaps: [
+      [3, 4],
+      [6, 6],
+      [9, 11],
+    ],
+  });
+  expect(sent).toEqual([{ to: 'n2', message: { type: 'learnReply', decidedTo: 9, values: slots.map(valueAt) } }]);
+});
+
 test('a node is not ahead once everything that it reported is known', () => {
   const { catchUp, learner } = parts(2);
   catchUp.noteProgress('n2', 3);
