@@ -19,11 +19,9 @@ const PER_COMMIT_SECONDS = 5;
 const GAP_MS = 1_900;
 
 /** Draws a field of each node. A node that goes down has a row that only `down` fills, which ends its line. */
-function whileUp(panel: TimeSeries, field: string): TimeSeries {
+function whileUp(panel: TimeSeries, field: string, where = OF_RUN_IN_TIME): TimeSeries {
   return panel
-    .withTarget(
-      series('A', `SELECT "${field}", "down" FROM "node" WHERE ${OF_RUN_IN_TIME} GROUP BY "node"`, '$tag_node $col'),
-    )
+    .withTarget(series('A', `SELECT "${field}", "down" FROM "node" WHERE ${where} GROUP BY "node"`, '$tag_node $col'))
     .spanNulls(false)
     .overrideByRegexp('/ down$/', HIDDEN)
     .withTransformation(transform('renameByRegex', { regex: `(.*) ${field}$`, renamePattern: '$1' }));
@@ -38,8 +36,10 @@ export const STATES = timeline({
   targets: [series('A', `SELECT "role" FROM "node" WHERE ${OF_RUN_IN_TIME} GROUP BY "node"`, '$tag_node')],
 });
 
-const node = (spec: Omit<PanelSpec, 'targets'>, field: string) =>
-  whileUp(overTime({ ...spec, targets: [], gapMs: GAP_MS }), field);
+const node = (spec: Omit<PanelSpec, 'targets'>, field: string, where?: string) =>
+  whileUp(overTime({ ...spec, targets: [], gapMs: GAP_MS }), field, where);
+/** The row of a simulated crash alone would draw empty axes in place of the panel's words. */
+const OF_PROCESSES = `${OF_RUN_IN_TIME} AND "runner" != 'sim'`;
 
 export const CLOCKS = node(
   {
@@ -71,6 +71,7 @@ export const CPU = node(
     none: 'this runner has no processor time: run it on local',
   },
   'cpu_pct',
+  OF_PROCESSES,
 );
 export const MEMORY = node(
   {
@@ -80,6 +81,7 @@ export const MEMORY = node(
     none: 'this runner has no processes: run it on local',
   },
   'rss_bytes',
+  OF_PROCESSES,
 );
 export const LOOP = node(
   {
@@ -89,6 +91,7 @@ export const LOOP = node(
     none: 'this runner has no event loops: run it on local',
   },
   'loop_delay_ms',
+  OF_PROCESSES,
 );
 export const MESSAGES = node(
   {

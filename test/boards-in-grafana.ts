@@ -148,6 +148,12 @@ export function testBoardsInGrafana(influx: FilledInflux): void {
     await page.context().close();
   });
 
+  test('a simulated crash draws no axes for the processes that are not there', async () => {
+    const { page, panels } = await shown('lab-run', runOf('raft'), 'dark');
+    expect(silent('lab-run', panels)).toEqual(expect.arrayContaining(['Processor', 'Memory', 'Event-loop delay']));
+    await page.context().close();
+  });
+
   test.each([
     ['lab-rounds', 'ntp-drift'],
     ['lab-compare', null],
