@@ -61,7 +61,6 @@ function ofStatus({ view: latest, ledger }: Consensus): string | null {
       ? null
       : `has committed ${first}.${commitIndex}, and calls ${view}.${seqno} ${status}`;
   };
-  if (commitIndex === 0) return null;
   return (
     unless(first, commitIndex, 'Committed') ??
     unless(first + 1, commitIndex, 'Invalid') ??

@@ -100,7 +100,7 @@ test('a node that knows no more does not replace one that is ahead', () => {
 test('only an answer that brought progress causes another question', () => {
   const { catchUp, sent } = parts(2);
   catchUp.answered('n2', 9, 2);
-  expect(sent).toEqual([]);
+  expect([sent, catchUp.ahead]).toEqual([[], { from: 'n2', to: 9 }]);
   catchUp.answered('n2', 9, 1);
   expect(sent).toEqual([{ to: 'n2', message: { type: 'learn', from: 3, most: 128 } }]);
 });
@@ -108,6 +108,7 @@ test('only an answer that brought progress causes another question', () => {
 test('gaps are asked for at once, and again only after progress or in the next period', () => {
   const { catchUp, learner, sent } = parts(2);
   for (const slot of [5, 7]) learner.learn(valueAt(slot));
+  expect(learner.gaps(2)).toEqual([3, 4]);
   catchUp.noteProgress('n2', 7);
   catchUp.noteProgress('n2', 8);
   catchUp.answered('n2', 8, 2);

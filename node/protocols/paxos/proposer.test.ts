@@ -211,3 +211,12 @@ test('a command that already has an undecided slot waits for it, and is not prop
   expect(subject.queue).toEqual([]);
   expect(subject.returned({ slot: 3, epoch: 2048, command: null })).toEqual([command(1)]);
 });
+
+test('the command of a change is proposed once in each ballot', () => {
+  const subject = established();
+  const change = { id: 'lab1:1', op: { type: 'reconfigure', add: [], remove: ['n3'] } } as const;
+  subject.learner.configurations.replace([{ slot: 1, members: ['n1', 'n2'], change, settled: false }]);
+  expect([subject.newValue(1)?.command, subject.newValue(2)]).toEqual([change, null]);
+  subject.begin(3072);
+  expect(subject.newValue(1)?.command).toEqual(change);
+});
