@@ -30,6 +30,7 @@ function backup() {
       checkQuorum: true,
       mostBytes: 10_000,
       firstBatch: 10,
+      mostMessages: 2,
     },
   );
   consensus.configure(0, ['n1', 'n2', 'n3']);
@@ -70,6 +71,17 @@ test('who hears of a new view drops what is not signed', () => {
   const { consensus } = backup();
   consensus.receive('n3', { type: 'requestVote', term: 3, lastCommittable: 0, termOfLastCommittable: 0 });
   expect(consensus.ledger.lastIndex).toBe(3);
+});
+
+test('one who is far behind gets no more messages at once than allowed', () => {
+  const { consensus, sent, append, entry } = backup();
+  append(
+    5,
+    Array.from({ length: 50 }, () => entry),
+  );
+  sent.length = 0;
+  consensus.sendFrom('n3', 1);
+  expect(sent).toMatchObject([{ index: 20 }, { index: 40 }]);
 });
 
 test('a batch is full at 20,000 bytes, and the next ones hold as many entries as fit on average', () => {
