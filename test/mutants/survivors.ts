@@ -192,7 +192,7 @@ export const SURVIVORS: readonly Explained[] = [
   ),
   survivor(
     'paxos/process.ts',
-    'if (this.scout.preparedMs <= overdueMs) this.scout.prepareOthers();',
+    'if (this.scout.preparedMs <= overdueMs) this.scout.prepareAll();',
     'this.scout.preparedMs <= overdueMs',
     'this.scout.preparedMs < overdueMs',
     'harmless: when the time limit is reached exactly, it asks again one period later',

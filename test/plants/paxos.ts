@@ -119,13 +119,13 @@ export const PAXOS_PLANTS: readonly Plant[] = [
   },
   {
     error: 'prepare leaves before the ballot is durable',
-    file: '/node/protocols/paxos/candidacy.ts',
+    file: '/node/protocols/paxos/scout.ts',
     scenario: 'durable-ballot',
     beyondHunts:
       'needs a crash of the candidate during that flush, promises that arrive nevertheless, and the same ' +
       'ballot again after the restart',
-    from: '    this.scout.prepare(this.env.self);\n    this.scout.prepareOthers();',
-    to: '    this.scout.prepareOthers();\n    this.scout.prepare(this.env.self);',
+    from: '    this.prepare(this.env.self);\n    this.prepareOthers();',
+    to: '    this.prepareOthers();\n    this.prepare(this.env.self);',
   },
   {
     error: 'a proposer continues in a ballot that a higher one has replaced',

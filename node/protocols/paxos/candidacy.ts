@@ -129,9 +129,7 @@ export class Candidacy {
       this.highestBallot = this.proposer.ballot;
       if (this.isElected) this.detector.leader = null;
     }
-    // This node promises first, so that the ballot is durable before any prepare leaves.
-    this.scout.prepare(this.env.self);
-    this.scout.prepareOthers();
+    this.scout.prepareAll();
     this.waitForLeader();
   }
 

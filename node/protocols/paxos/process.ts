@@ -197,8 +197,9 @@ export class Process implements Machine<Json, Entry> {
     const { phase } = this.proposer;
     const overdueMs = this.env.now() - 1.5 * this.detector.periodMs;
     if (phase === 'preparing') {
-      if (this.scout.preparedMs <= overdueMs) this.scout.prepareOthers();
+      if (this.scout.preparedMs <= overdueMs) this.scout.prepareAll();
       this.scout.prepareBeyond();
+      this.endPhase1();
     } else if (phase === 'established' && this.candidacy.keepsBallot()) {
       if (this.scout.preparedMs <= overdueMs) this.scout.prepareMissing();
       this.commander.repeat(overdueMs);
@@ -237,10 +238,14 @@ export class Process implements Machine<Json, Entry> {
     if (from !== this.env.self) this.commander.responseTimes.answered(from, this.env.now() - this.scout.preparedMs);
     this.decide(message.votes.filter((vote) => vote.ballot === null));
     if (message.next !== null) this.scout.prepare(from);
-    else if (this.proposer.phase === 'preparing' && this.proposer.hasQuorum) {
-      if (this.recovery.mayCountForgotten) this.candidacy.campaignAnew();
-      else this.establish();
-    }
+    else this.endPhase1();
+  }
+
+  /** Also tried once a period: a candidate may learn of a configuration in which its promises are enough already. */
+  endPhase1(): void {
+    if (this.proposer.phase !== 'preparing' || !this.proposer.hasQuorum) return;
+    if (this.recovery.mayCountForgotten) this.candidacy.campaignAnew();
+    else this.establish();
   }
 
   establish(): void {

@@ -34,6 +34,15 @@ export class Scout {
     else this.env.send(acceptor, { type: 'prepare', ballot: this.proposer.ballot, from: page });
   }
 
+  /**
+   * This node promises first, so that the ballot is durable before any prepare leaves. It may have to ask itself again,
+   * too: a page is dropped if its slots were decided while it waited for the disk.
+   */
+  prepareAll(): void {
+    this.prepare(this.env.self);
+    this.prepareOthers();
+  }
+
   /** In an early ballot of `allAboard`, the proposer's own promise is a phase-1 quorum. */
   prepareOthers(): void {
     const own = this.configurations.all.every(({ members }) => members.includes(this.env.self));
