@@ -305,11 +305,13 @@ export class Candidacy {
   }
 
   /**
-   * Under `any`, some node must finish a slot whose proposer is gone. It campaigns after two periods without progress.
+   * Under `any`, some node must finish a slot or a change of members whose proposer is gone. It campaigns after two
+   * periods without progress.
    */
   watchStuckSlots(): void {
     const { decidedTo } = this.learner;
-    const stuck = this.acceptor.lastSlot > decidedTo && decidedTo === this.stuckAt && this.proposer.isPassive;
+    const isUnfinished = this.acceptor.lastSlot > decidedTo || !this.configurations.latest.settled;
+    const stuck = isUnfinished && decidedTo === this.stuckAt && this.proposer.isPassive;
     this.stuckTicks = stuck ? this.stuckTicks + 1 : 0;
     this.stuckAt = decidedTo;
     if (this.stuckTicks >= 2) this.backOff();
