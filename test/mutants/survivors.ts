@@ -7,6 +7,34 @@ import type { Mutant } from './mutate.ts';
 export const SURVIVORS: readonly Explained[] = [
   ...MORE_SURVIVORS,
   survivor(
+    'paxos/candidacy.ts',
+    'this.highestBallot = this.acceptor.promised;',
+    'this.highestBallot = this.acceptor.promised;',
+    ';',
+    'equivalent: new ballots lie above the promise too',
+  ),
+  survivor(
+    'paxos/commander.ts',
+    'this.announcedTo = this.learner.decidedTo;',
+    'this.announcedTo = this.learner.decidedTo;',
+    ';',
+    'harmless: at most one decision is announced that the others know',
+  ),
+  survivor(
+    'paxos/messages.ts',
+    'for (const slot of slots.length > 1 ? slots.toSorted((a, b) => a - b) : slots) {',
+    'slots.length > 1',
+    'slots.length >= 1',
+    'equivalent: one slot is sorted already',
+  ),
+  survivor(
+    'paxos/process.ts',
+    'this.advance();',
+    "this.advance(); if (this.proposer.phase === 'preparing')…",
+    "if (this.proposer.phase === 'preparing') this.scout.prepareOthers();…",
+    'harmless: the candidate asks from an earlier slot, and asks again in a later period',
+  ),
+  survivor(
     'raft/configurations.ts',
     'return this.all.length < before;',
     'this.all.length < before',

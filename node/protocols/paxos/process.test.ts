@@ -18,6 +18,10 @@ function processOf(options: Partial<Options> = {}) {
     self: 'n1',
     members: MEMBERS,
     options: { ...DEFAULTS, ...options },
+    now: () => 0,
+    send: () => undefined,
+    persist: () => undefined,
+    setTimer: () => undefined,
     commit: () => undefined,
     restore: () => undefined,
     reject: (id, reason) => void rejected.push(`${id} ${reason}`),
@@ -39,6 +43,25 @@ test('a received state is stored with its own configurations, not with those of 
   process.received({ at: { epoch: 1024, slot: 5 }, state: null, configurations });
   expect(process.configurations.all).toHaveLength(2);
   expect(checkpoints[0]?.[0]).toMatchObject({ type: 'state', configurations });
+});
+
+test('a candidate whose promises are enough in a configuration that it has learned of ends phase 1', () => {
+  const { process } = processOf({ leader: 'any' });
+  process.candidacy.campaign();
+  process.message('n1', process.acceptor.promise(process.proposer.ballot, 1));
+  process.timer('tick');
+  expect(process.proposer.phase).toBe('preparing');
+  process.configurations.replace([{ slot: 1, members: ['n1'], change, settled: true }]);
+  process.timer('tick');
+  expect(process.proposer.phase).toBe('established');
+});
+
+test('who loses an early ballot of allAboard begins no other early one', () => {
+  const { candidacy, proposer, quorums } = processOf({ leader: 'any', allAboard: true }).process;
+  candidacy.campaign();
+  expect(quorums.isEarly(proposer.ballot)).toBe(true);
+  candidacy.lose();
+  expect(quorums.isEarly(candidacy.nextBallot())).toBe(false);
 });
 
 test('with a window of one slot, a decided configuration is the only one at once', () => {
