@@ -204,9 +204,8 @@ test.each([100, null])(
 
 test('the closed loop keeps one command open on each connection and asks again when it is answered', async () => {
   const node = await fakeNode(() => ok(1));
-  const events = await runLoad(planOf({ ratePerSecond: null, clients: [{ region: 'lan', count: 4 }] }), {
-    n1: node.url,
-  });
+  const plan = planOf({ ratePerSecond: null, clients: [{ region: 'lan', count: 4 }] });
+  const events = await runLoad({ ...plan, measureMs: LONG_MS }, { n1: node.url });
   const invoked = only(events, 'invoke');
   expect(invoked.length).toBeGreaterThan(4);
   expect(new Set(invoked.map(({ client }) => client)).size).toBe(4);
@@ -236,15 +235,13 @@ test('in the closed loop a broken connection leaves its command unknown, and ano
 
 test('in the closed loop a missing answer is unknown by timeout, and a refused connection does not spin', async () => {
   const silent = await fakeNode(() => 'silence');
-  const events = await runLoad(planOf({ ratePerSecond: null, timeoutMs: 300 }, ['n1', 'n2']), {
-    n1: silent.url,
-    n2: 'http://127.0.0.1:9',
-  });
+  const plan = planOf({ ratePerSecond: null, timeoutMs: 300 }, ['n1', 'n2']);
+  const events = await runLoad({ ...plan, measureMs: LONG_MS }, { n1: silent.url, n2: 'http://127.0.0.1:9' });
   const replies = only(events, 'reply').map(({ reply }) => reply);
   expect(replies[0]).toEqual({ outcome: 'unknown', reason: 'timeout' });
   expect(replies).toContainEqual({ outcome: 'unknown', reason: 'connection' });
-  // A new connection every 50 ms for 1,000 ms, each refused at once.
-  expect(replies.length).toBeLessThan(40);
+  // A new connection every 50 ms at most, each refused at once.
+  expect(replies.length).toBeLessThan((2 * LONG_MS) / 50);
 });
 
 test('in the closed loop a connection leaves a node whose circuit breaker has opened meanwhile', async () => {
