@@ -21,22 +21,12 @@
 // - It stores no Consensus below its promise, and promises the Consensus's ballot in the same write.
 // - Only acks for the round itself decide it.
 
-import type { Json, NodeId } from '../../contract.ts';
+import type { NodeId } from '../../contract.ts';
 import type { CatchUp } from './catch-up.ts';
 import { type Consensus, refTo } from './chain.ts';
 import { haveMajorities, unionOf } from './configurations.ts';
 import type { Entries } from './entries.ts';
-import {
-  ackOf,
-  confirmationOf,
-  isBelow,
-  later,
-  protoOf,
-  publishedOf,
-  refusalOf,
-  voteOf,
-  type Waiting,
-} from './messages.ts';
+import { isBelow, later, type Received, type Waiting } from './messages.ts';
 import type { Rounds } from './rounds.ts';
 import type { State, StickEnv } from './state.ts';
 
@@ -70,25 +60,31 @@ export class Ack {
     this.entries = parts.entries;
   }
 
-  notePresence(from: NodeId, message: Json): void {
-    const proto = protoOf(message);
-    if (proto !== null) this.rounds.noteHeard(from, proto.round);
+  notePresence(from: NodeId, { type, body }: Received): void {
+    if (type === 'protoconsensus') this.rounds.noteHeard(from, body.round);
   }
 
-  message(from: NodeId, message: Json): void {
-    const proto = protoOf(message);
-    if (proto !== null && proto.leader === this.env.address(from)) this.candidate = later(this.candidate, from, proto);
-    const published = publishedOf(message);
-    if (published !== null && published.leader === this.env.address(from))
-      this.publication = later(this.publication, from, published);
-    const vote = voteOf(message);
-    if (vote !== null && vote.hash === this.open?.hash && !this.open.published) this.open.votes.add(from);
-    const ack = ackOf(message);
-    if (ack !== null && ack.hash === this.open?.hash) this.open.acks.add(from);
-    const refusal = refusalOf(message);
-    if (refusal !== null && isBelow(this.state.head, refusal.accepted)) this.catchUp.fetch(from, refusal.accepted);
-    const confirmation = confirmationOf(message);
-    if (confirmation !== null) this.catchUp.learnDecided(from, confirmation);
+  message(from: NodeId, { type, body }: Received): void {
+    switch (type) {
+      case 'protoconsensus':
+        if (body.leader === this.env.address(from)) this.candidate = later(this.candidate, from, body);
+        return;
+      case 'consensus':
+        if (body.leader === this.env.address(from)) this.publication = later(this.publication, from, body);
+        return;
+      case 'vote':
+        if (body.hash === this.open?.hash && !this.open.published) this.open.votes.add(from);
+        return;
+      case 'ack':
+        if (body.hash === this.open?.hash) this.open.acks.add(from);
+        return;
+      case 'refusal':
+        if (isBelow(this.state.head, body.accepted)) this.catchUp.fetch(from, body.accepted);
+        return;
+      case 'confirmation':
+        return this.catchUp.learnDecided(from, body);
+      default:
+    }
   }
 
   /** Acts after the last input of a turn, so that a message that arrives just as a phase begins still counts. */

@@ -6,7 +6,7 @@ import { ENVELOPE_BYTES } from '../../kit/pages.ts';
 import { Repeats } from '../../kit/repeats.ts';
 import { type Offer, type StateFetch, type StatePart, StateTransfer } from '../../kit/state-transfer.ts';
 import { type Consensus, type Ref, refTo } from './chain.ts';
-import { type Catchup, isBelow, NO_BALLOT, type Waiting } from './messages.ts';
+import { type Catchup, type Fetch, isBelow, NO_BALLOT, type Waiting } from './messages.ts';
 import type { Rounds } from './rounds.ts';
 import type { Snapshot, State, StickEnv } from './state.ts';
 
@@ -89,7 +89,7 @@ export class CatchUp {
    * Answers with what follows the first consensus of `from` that this chain contains, in up to eight messages, or with
    * a snapshot if that is forgotten.
    */
-  answerFetch(by: NodeId, { from, to }: { readonly from: readonly Ref[]; readonly to: Ref | null }): void {
+  answerFetch(by: NodeId, { from, to }: Fetch): void {
     const { env } = this;
     const { chain } = this.state;
     const length = to === null ? this.state.confirmed : Math.max(this.state.confirmed, chain.lengths.get(to.hash) ?? 0);

@@ -7,20 +7,7 @@ import { Chain, consensusOf, proposalOf, refOf, refTo, slotsOf } from './chain.t
 import type { Configuration, Consensus } from './chain.ts';
 import { Configurations, haveMajorities, unionOf } from './configurations.ts';
 import { leaderOf, Leaders } from './leaders.ts';
-import {
-  ackOf,
-  catchupOf,
-  confirmationOf,
-  fetchOf,
-  forwardOf,
-  helloOf,
-  isBelow,
-  protoOf,
-  publishedOf,
-  refusalOf,
-  reportOf,
-  voteOf,
-} from './messages.ts';
+import { isBelow, parse } from './messages.ts';
 
 type Fields = { readonly [key: string]: Json | undefined };
 
@@ -103,46 +90,39 @@ describe('reading', () => {
   const answer = { round: 3, voter: 'n2', hash: 'x' };
   const wanted = { round: 2, hash: 'x' };
   test.each([
-    ['hello', helloOf, { round: 3, confirmed: GENESIS }, { round: 3, confirmed: GENESIS }],
-    ['report', reportOf, { round: 3, accepted: head }, { round: 3, accepted: head }],
-    ['refusal', refusalOf, { round: 3, accepted: head }, { round: 3, accepted: head }],
-    ['forward', forwardOf, { round: 3, log_entries: [put('c1:1')] }, { round: 3, commands: [put('c1:1')] }],
-    ['vote', voteOf, answer, answer],
-    ['ack', ackOf, answer, answer],
-    ['confirmation', confirmationOf, wanted, wanted],
-    ['fetch', fetchOf, { from: [GENESIS], to: wanted }, { from: [GENESIS], to: wanted }],
+    ['hello', { round: 3, confirmed: GENESIS }, { round: 3, confirmed: GENESIS }],
+    ['report', { round: 3, accepted: head }, { round: 3, accepted: head }],
+    ['refusal', { round: 3, accepted: head }, { round: 3, accepted: head }],
+    ['forward', { round: 3, log_entries: [put('c1:1')] }, { round: 3, commands: [put('c1:1')] }],
+    ['vote', answer, answer],
+    ['ack', answer, answer],
+    ['confirmation', wanted, wanted],
+    ['fetch', { from: [GENESIS], to: wanted }, { from: [GENESIS], to: wanted }],
     [
       'catchup',
-      catchupOf,
       { consensuses: [proposal], confirmed: GENESIS, left: 0 },
       { to: null, consensuses: [proposal], confirmed: GENESIS, left: 0 },
     ],
-  ] as const)(
-    'a %s needs all of its fields, each well-formed',
-    (name, read: (message: Json) => unknown, message: Fields, as) => {
-      expect(read({ [name]: message })).toEqual(as);
-      const bad = Object.keys(message).flatMap((field) => spoilt(message, field, { wrong: true }));
-      expect(bad.filter((each) => read({ [name]: each }) !== null)).toEqual([]);
-      expect([null, 'x', [], {}, { other: message }, { [name]: null }, { [name]: 'x' }].map(read)).toEqual(
-        Array.from({ length: 7 }, () => null),
-      );
-    },
-  );
+  ] as const)('a %s needs all of its fields, each well-formed', (name, message: Fields, as) => {
+    const read = (json: Json) => parse(json)?.body ?? null;
+    expect(read({ [name]: message })).toEqual(as);
+    const bad = Object.keys(message).flatMap((field) => spoilt(message, field, { wrong: true }));
+    expect(bad.filter((each) => read({ [name]: each }) !== null)).toEqual([]);
+    expect([null, 'x', [], {}, { other: message }, { [name]: null }, { [name]: 'x' }].map(read)).toEqual(
+      Array.from({ length: 7 }, () => null),
+    );
+  });
 
   test('a head needs a leader, and a fetch may name no goal', () => {
-    expect(reportOf({ report: { round: 3, accepted: { round: 2, hash: 'x' } } })).toBeNull();
-    expect(fetchOf({ fetch: { from: [], to: null } })).toEqual({ from: [], to: null });
-    expect(catchupOf({ catchup: { to: wanted, consensuses: [], confirmed: GENESIS, left: 2 } })).toEqual({
-      to: wanted,
-      consensuses: [],
-      confirmed: GENESIS,
-      left: 2,
-    });
-    expect([
-      protoOf({ protoconsensus: proposal }),
-      publishedOf({ consensus: proposal }),
-      protoOf({ consensus: proposal }),
-    ]).toEqual([proposal, proposal, null]);
+    expect(parse({ report: { round: 3, accepted: { round: 2, hash: 'x' } } })).toBeNull();
+    expect(parse({ fetch: { from: [], to: null } })?.body).toEqual({ from: [], to: null });
+    const catchup = { to: wanted, consensuses: [], confirmed: GENESIS, left: 2 };
+    expect(parse({ catchup })?.body).toEqual(catchup);
+    expect([{ protoconsensus: proposal }, { consensus: proposal }, { toString: proposal }].map(parse)).toEqual([
+      { type: 'protoconsensus', body: proposal },
+      { type: 'consensus', body: proposal },
+      null,
+    ]);
   });
 
   test('ballots are compared by round, then by address', () => {

@@ -9,6 +9,7 @@ import type { Command } from '../../contract.ts';
 import { Batches, MAX_PENDING } from './batches.ts';
 import type { Consensus } from './chain.ts';
 import type { Membership } from './membership.ts';
+import type { Forwarded } from './messages.ts';
 import { delayMs } from './options.ts';
 import type { Rounds } from './rounds.ts';
 import type { State, StickEnv } from './state.ts';
@@ -105,7 +106,7 @@ export class Entries {
    * Keeps forwarded commands for their round. If that is over, or too far ahead because of a wrong clock, they are kept
    * for the next round that this node leads.
    */
-  forwarded({ round, commands }: { readonly round: number; readonly commands: readonly Command[] }): void {
+  forwarded({ round, commands }: Forwarded): void {
     const { clockRound } = this.rounds;
     const isTimely = round >= clockRound && round <= clockRound + EARLY_ROUNDS;
     const own = isTimely

@@ -23,11 +23,11 @@
 
 import type { Command, CommandId, Env, Json, Machine, NodeId, Status } from '../../contract.ts';
 import { ENVELOPE_BYTES } from '../../kit/pages.ts';
-import { commandsOf, type Fields, fieldsOf, listOf } from '../../kit/shape.ts';
+import { type Fields, listOf } from '../../kit/shape.ts';
 import { Batches, MAX_PENDING } from './batches.ts';
 import { Chain, type Consensus, consensusOf, type Ref, refOf } from './chain.ts';
 import { Leaders } from './leaders.ts';
-import type { Forward } from './messages.ts';
+import { type Forward, type Forwarded, forwardOf, parserOf } from './messages.ts';
 import { type Options, type Times, timesOf } from './options.ts';
 
 type Message =
@@ -37,6 +37,18 @@ type Message =
   | { readonly forward: Forward }
   | { readonly fetch: { readonly round: number; readonly from: Ref } }
   | { readonly catchup: { readonly round: number; readonly consensuses: readonly Consensus[] } };
+
+const parse = parserOf({
+  protoconsensus: consensusOf,
+  consensus: consensusOf,
+  vote: ({ round, voter }: Fields) => ({ round, voter }),
+  forward: forwardOf,
+  fetch: ({ round, from }: Fields) => {
+    const last = refOf(from);
+    return last === null ? null : { round, last };
+  },
+  catchup: ({ round, consensuses }: Fields) => ({ round, consensuses: listOf(consensuses, consensusOf) ?? [] }),
+});
 
 export class Literal implements Machine<Json, Consensus> {
   readonly env: Env<Json, Consensus, Options>;
@@ -106,25 +118,34 @@ export class Literal implements Machine<Json, Consensus> {
     this.#forward(fresh, this.round + 1);
   }
 
-  message(from: NodeId, message: Json): void {
+  message(from: NodeId, json: Json): void {
     this.#enter();
     if (from === this.env.self) {
       this.#commit();
       return;
     }
-    const fields = fieldsOf(message);
-    const proto = consensusOf(fields?.['protoconsensus']);
-    if (proto !== null && this.#isFromLeader(from, proto)) {
-      this.candidate = proto;
-      this.#vote();
+    const message = parse(json);
+    if (message === null) return;
+    const { type, body } = message;
+    if (type !== 'forward' && body.round !== this.round) return;
+    switch (type) {
+      case 'forward':
+        return this.#forwarded(body);
+      case 'protoconsensus':
+        if (!this.#isFromLeader(from, body)) return;
+        this.candidate = body;
+        return this.#vote();
+      case 'vote':
+        if (body.voter === this.env.address(from)) this.votes.add(from);
+        return;
+      case 'consensus':
+        if (this.#isFromLeader(from, body)) this.#consensus(body);
+        return;
+      case 'fetch':
+        return this.#answerFetch(from, body.last);
+      case 'catchup':
+        return this.#receiveCatchup(body.consensuses);
     }
-    const consensus = consensusOf(fields?.['consensus']);
-    if (consensus !== null && this.#isFromLeader(from, consensus)) this.#consensus(consensus);
-    const vote = fieldsOf(fields?.['vote']);
-    if (vote !== null && vote['round'] === this.round && vote['voter'] === this.env.address(from)) this.votes.add(from);
-    this.#forwarded(fieldsOf(fields?.['forward']));
-    this.#answerFetch(from, fieldsOf(fields?.['fetch']));
-    this.#receiveCatchup(fieldsOf(fields?.['catchup']));
   }
 
   status(): Status {
@@ -169,12 +190,10 @@ export class Literal implements Machine<Json, Consensus> {
     );
   }
 
-  #forwarded(forward: Fields | null): void {
-    const round = forward?.['round'];
-    const entries = commandsOf(forward?.['log_entries']);
-    if (entries === null || (round !== this.round && round !== this.round + 1)) return;
+  #forwarded({ round, commands }: Forwarded): void {
+    if (round !== this.round && round !== this.round + 1) return;
     if (this.#leaderOf(round) !== this.env.self) return;
-    const fresh = entries.filter(({ id }) => !this.chain.ids.has(id));
+    const fresh = commands.filter(({ id }) => !this.chain.ids.has(id));
     this.batches.collect(round, fresh);
   }
 
@@ -257,9 +276,7 @@ export class Literal implements Machine<Json, Consensus> {
   }
 
   /** Answers with as many following consensuses as one message holds, or not at all if `from` is not in this chain. */
-  #answerFetch(from: NodeId, fetch: Fields | null): void {
-    const last = refOf(fetch?.['from']);
-    if (last === null || fetch?.['round'] !== this.round) return;
+  #answerFetch(from: NodeId, last: Ref): void {
     const consensuses: Consensus[] = [];
     let bytes = 0;
     for (const consensus of this.chain.after(last, this.committed)) {
@@ -270,10 +287,9 @@ export class Literal implements Machine<Json, Consensus> {
     if (consensuses.length > 0) this.#send(from, { catchup: { round: this.round, consensuses } });
   }
 
-  #receiveCatchup(catchup: Fields | null): void {
-    if (catchup?.['round'] !== this.round) return;
+  #receiveCatchup(consensuses: readonly Consensus[]): void {
     const before = this.chain.head;
-    for (const consensus of listOf(catchup['consensuses'], consensusOf) ?? []) {
+    for (const consensus of consensuses) {
       if (this.chain.continuedBy(consensus)) this.#store(consensus);
     }
     if (this.chain.head === before) return;
@@ -281,9 +297,8 @@ export class Literal implements Machine<Json, Consensus> {
     this.#vote();
   }
 
-  /** Whether a proposal is for the current round and comes from its leader. */
-  #isFromLeader(from: NodeId, { round, leader }: Consensus): boolean {
-    return round === this.round && from === this.leader && leader === this.env.address(from);
+  #isFromLeader(from: NodeId, { leader }: Consensus): boolean {
+    return from === this.leader && leader === this.env.address(from);
   }
 
   #send(to: NodeId | readonly NodeId[], message: Message): void {

@@ -8,7 +8,7 @@
 import type { Command, NodeId, Reconfigure } from '../../contract.ts';
 import type { Configuration, Return } from './chain.ts';
 import { leaderOf } from './leaders.ts';
-import { helloOf } from './messages.ts';
+import type { Hello } from './messages.ts';
 import type { Rounds } from './rounds.ts';
 import type { State, StickEnv } from './state.ts';
 
@@ -30,7 +30,7 @@ export class Membership {
     this.rounds = parts.rounds;
   }
 
-  noteHello(from: NodeId, { round, confirmed, recovery }: NonNullable<ReturnType<typeof helloOf>>): void {
+  noteHello(from: NodeId, { round, confirmed, recovery }: Hello): void {
     if (!this.state.members.includes(from)) this.joinerConfirmed.set(from, confirmed.round);
     // An old hello may be from before the node lost its disk once more.
     if (recovery === undefined || round < this.rounds.clockRound - 1) this.returning.delete(from);

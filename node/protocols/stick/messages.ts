@@ -1,5 +1,5 @@
 // The messages of the repaired variants, in the form of the original: an object with one key, which names the message.
-// Each reader returns null for anything else.
+// `parse` validates a message once; the machines then switch on its type.
 
 import type { Command, Json, NodeId } from '../../contract.ts';
 import { commandsOf, type Fields, fieldsOf, isNatural, listOf } from '../../kit/shape.ts';
@@ -45,27 +45,36 @@ export type Catchup = {
 
 export type Message =
   /** `recovery` is the number of a node that has lost its disk, in a hello as long as it has no vote. */
-  | { readonly hello: { readonly round: number; readonly confirmed: Ref; readonly recovery?: number } }
-  | { readonly idle: { readonly round: number; readonly confirmed: Ref } }
-  | { readonly report: { readonly round: number; readonly accepted: Head; readonly recovery?: number } }
+  | { readonly hello: Hello }
+  | { readonly idle: Hello }
+  | { readonly report: Accepted }
   | { readonly forward: Forward }
   | { readonly protoconsensus: Consensus }
-  | { readonly vote: { readonly round: number; readonly voter: string; readonly hash: string } }
-  | { readonly refusal: { readonly round: number; readonly accepted: Head } }
+  | { readonly vote: Answer }
+  | { readonly refusal: Accepted }
   | { readonly consensus: Consensus }
-  | { readonly ack: { readonly round: number; readonly voter: string; readonly hash: string } }
+  | { readonly ack: Answer }
   | { readonly confirmation: Ref }
-  | { readonly fetch: { readonly round: number; readonly from: readonly Ref[]; readonly to: Ref | null } }
+  | { readonly fetch: Fetch & { readonly round: number } }
   | { readonly catchup: Catchup & { readonly round: number } }
   | { readonly snapshot: StatePart & { readonly round: number } }
   | { readonly parts: StateFetch & { readonly round: number } };
 
-/** Makes a reader for the messages with this name. */
-function readerOf<T>(name: string, read: (fields: Fields, value: Json) => T | null): (message: Json) => T | null {
-  return (message) => {
-    const value = fieldsOf(message)?.[name];
-    const fields = fieldsOf(value);
-    return fields === null || value === undefined ? null : read(fields, value);
+/** For each message name, the reader of its body. It returns null for a malformed one. */
+type Readers = { readonly [name: string]: (body: Fields) => object | null };
+export type Parsed<R extends Readers> = {
+  [Name in keyof R]: { readonly type: Name; readonly body: NonNullable<ReturnType<R[Name]>> };
+}[keyof R];
+
+/** Makes a parser that returns null for unknown and malformed messages. */
+export function parserOf<R extends Readers>(readers: R): (json: Json) => Parsed<R> | null {
+  return (json) => {
+    const message = fieldsOf(json) ?? {};
+    const type = Object.keys(message).find((name) => Object.hasOwn(readers, name));
+    if (type === undefined) return null;
+    const fields = fieldsOf(message[type]);
+    const body = fields === null ? null : (readers[type]?.(fields) ?? null);
+    return body === null ? null : ({ type, body } as Parsed<R>);
   };
 }
 
@@ -77,53 +86,68 @@ function headOf(value: Json | undefined): Head | null {
 
 const recoveryOf = (recovery: Json | undefined): { readonly recovery?: number } =>
   isNatural(recovery) ? { recovery } : {};
-const decidedOf = ({ round, confirmed, recovery }: Fields) => {
+
+export type Hello = { readonly round: number; readonly confirmed: Ref; readonly recovery?: number };
+
+function helloOf({ round, confirmed, recovery }: Fields): Hello | null {
   const ref = refOf(confirmed);
   return isNatural(round) && ref !== null ? { round, confirmed: ref, ...recoveryOf(recovery) } : null;
-};
-export const helloOf = readerOf('hello', decidedOf);
-export const idleOf = readerOf('idle', decidedOf);
+}
 
-/** Reads reports and refusals: both say what their sender has accepted. */
-const acceptedOf = ({ round, accepted, recovery }: Fields) => {
+/** A report or a refusal: both say what their sender has accepted. */
+export type Accepted = { readonly round: number; readonly accepted: Head; readonly recovery?: number };
+
+function acceptedOf({ round, accepted, recovery }: Fields): Accepted | null {
   const head = headOf(accepted);
   return isNatural(round) && head !== null ? { round, accepted: head, ...recoveryOf(recovery) } : null;
-};
-export const reportOf = readerOf('report', acceptedOf);
-export const refusalOf = readerOf('refusal', acceptedOf);
+}
 
-export const forwardOf = readerOf('forward', ({ round, log_entries: entries }) => {
+export type Forwarded = { readonly round: number; readonly commands: readonly Command[] };
+
+export function forwardOf({ round, log_entries: entries }: Fields): Forwarded | null {
   const commands = commandsOf(entries);
   return isNatural(round) && commands !== null ? { round, commands } : null;
-});
+}
 
-export const protoOf = readerOf('protoconsensus', (_, value) => proposalOf(value));
-export const publishedOf = readerOf('consensus', (_, value) => proposalOf(value));
+/** A vote or an ack. */
+type Answer = { readonly round: number; readonly voter: string; readonly hash: string };
 
-const answerOf = ({ round, voter, hash }: Fields) =>
-  isNatural(round) && typeof voter === 'string' && typeof hash === 'string' ? { round, voter, hash } : null;
-export const voteOf = readerOf('vote', answerOf);
-export const ackOf = readerOf('ack', answerOf);
+function answerOf({ round, voter, hash }: Fields): Answer | null {
+  return isNatural(round) && typeof voter === 'string' && typeof hash === 'string' ? { round, voter, hash } : null;
+}
 
-export const confirmationOf = readerOf('confirmation', (_, value) => refOf(value));
+export type Fetch = { readonly from: readonly Ref[]; readonly to: Ref | null };
 
-export const fetchOf = readerOf('fetch', ({ from, to }) => {
+function fetchOf({ from, to }: Fields): Fetch | null {
   const known = listOf(from, refOf);
   const wanted = to === null || to === undefined ? null : refOf(to);
   return known === null || (wanted === null && to !== null) ? null : { from: known, to: wanted };
-});
+}
 
-export const catchupOf = readerOf('catchup', ({ to, consensuses, confirmed, left }) => {
+function catchupOf({ to, consensuses, confirmed, left }: Fields): Catchup | null {
   const list = listOf(consensuses, proposalOf);
   const ref = refOf(confirmed);
   return list === null || ref === null || !isNatural(left)
     ? null
     : { to: refOf(to), consensuses: list, confirmed: ref, left };
-});
+}
 
-export const snapshotOf = readerOf('snapshot', (fields, value) =>
-  isStatePart(fields) ? (value as unknown as StatePart) : null,
-);
-export const partsOf = readerOf('parts', (fields, value) =>
-  isStateFetch(fields) ? (value as unknown as StateFetch) : null,
-);
+const READERS = {
+  hello: helloOf,
+  idle: helloOf,
+  report: acceptedOf,
+  refusal: acceptedOf,
+  forward: forwardOf,
+  protoconsensus: proposalOf,
+  consensus: proposalOf,
+  vote: answerOf,
+  ack: answerOf,
+  confirmation: refOf,
+  fetch: fetchOf,
+  catchup: catchupOf,
+  snapshot: (body: Fields) => (isStatePart(body) ? (body as unknown as StatePart) : null),
+  parts: (body: Fields) => (isStateFetch(body) ? (body as unknown as StateFetch) : null),
+};
+
+export type Received = Parsed<typeof READERS>;
+export const parse = parserOf(READERS);

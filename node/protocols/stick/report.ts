@@ -23,12 +23,12 @@
 // - A leader continues the highest accepted ProtoConsensus that a majority of each configuration in force reports, and
 //   never a lower one. So every later proposal continues what is decided.
 
-import type { Json, NodeId } from '../../contract.ts';
+import type { NodeId } from '../../contract.ts';
 import type { CatchUp } from './catch-up.ts';
 import { type Consensus, refTo } from './chain.ts';
 import { type ChainConfiguration, haveMajorities, unionOf } from './configurations.ts';
 import { EARLY_ROUNDS, type Entries } from './entries.ts';
-import { type Head, idleOf, isBelow, later, protoOf, publishedOf, reportOf, voteOf, type Waiting } from './messages.ts';
+import { type Accepted, type Head, isBelow, later, type Received, type Waiting } from './messages.ts';
 import { longestDelayMs } from './options.ts';
 import type { Rounds } from './rounds.ts';
 import type { State, StickEnv } from './state.ts';
@@ -43,7 +43,6 @@ type Reports = {
   /** The numbers of reporters that had lost their disks. */
   readonly recoveries: { readonly [node: NodeId]: number };
 };
-type ReportMessage = { readonly round: number; readonly accepted: Head; readonly recovery?: number };
 type Open = {
   readonly round: number;
   readonly hash: string;
@@ -71,25 +70,27 @@ export class Report {
     this.entries = parts.entries;
   }
 
-  notePresence(from: NodeId, message: Json): void {
-    const proto = protoOf(message);
-    const round = (reportOf(message) ?? proto)?.round;
-    const led = (idleOf(message) ?? proto)?.round;
-    if (round !== undefined) this.rounds.noteHeard(from, round);
-    if (led !== undefined) this.rounds.noteMajority(led);
+  notePresence(from: NodeId, { type, body }: Received): void {
+    if (type === 'report' || type === 'protoconsensus') this.rounds.noteHeard(from, body.round);
+    if (type === 'idle' || type === 'protoconsensus') this.rounds.noteMajority(body.round);
   }
 
-  message(from: NodeId, message: Json): void {
-    const report = reportOf(message);
-    const proto = protoOf(message);
-    const idle = idleOf(message);
-    if (idle !== null) this.catchUp.learnDecided(from, idle.confirmed);
-    if (report !== null) this.#reported(from, report);
-    if (proto !== null && proto.leader === this.env.address(from)) this.candidate = later(this.candidate, from, proto);
-    const vote = voteOf(message);
-    if (vote !== null && vote.hash === this.open?.hash) this.open.votes.add(from);
-    const published = publishedOf(message);
-    if (published !== null) this.#published(from, published);
+  message(from: NodeId, { type, body }: Received): void {
+    switch (type) {
+      case 'idle':
+        return this.catchUp.learnDecided(from, body.confirmed);
+      case 'report':
+        return this.#reported(from, body);
+      case 'protoconsensus':
+        if (body.leader === this.env.address(from)) this.candidate = later(this.candidate, from, body);
+        return;
+      case 'vote':
+        if (body.hash === this.open?.hash) this.open.votes.add(from);
+        return;
+      case 'consensus':
+        return this.#published(from, body);
+      default:
+    }
   }
 
   /** Acts after the last input of a turn, so that a message that arrives just as a phase begins still counts. */
@@ -115,7 +116,7 @@ export class Report {
     for (const old of this.reports.keys()) if (old < round) this.reports.delete(old);
   }
 
-  #reported(from: NodeId, report: ReportMessage): void {
+  #reported(from: NodeId, report: Accepted): void {
     if (report.round < this.rounds.clockRound || report.round > this.rounds.clockRound + EARLY_ROUNDS) return;
     const before = this.reports.get(report.round);
     if (before !== null)
@@ -226,7 +227,7 @@ export class Report {
   }
 }
 
-function joined({ highest, by, recoveries }: Reports, from: NodeId, { accepted, recovery }: ReportMessage): Reports {
+function joined({ highest, by, recoveries }: Reports, from: NodeId, { accepted, recovery }: Accepted): Reports {
   return {
     recoveries: recovery === undefined ? recoveries : { ...recoveries, [from]: recovery },
     highest: isBelow(highest, accepted) ? accepted : highest,

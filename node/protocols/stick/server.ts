@@ -6,7 +6,7 @@ import { Ack } from './ack.ts';
 import { CatchUp } from './catch-up.ts';
 import { Entries } from './entries.ts';
 import { Membership } from './membership.ts';
-import { catchupOf, fetchOf, forwardOf, helloOf, partsOf, snapshotOf } from './messages.ts';
+import { parse, type Received } from './messages.ts';
 import { Report } from './report.ts';
 import { Rounds } from './rounds.ts';
 import { type DiskEntry, State, type StickEnv } from './state.ts';
@@ -16,8 +16,8 @@ interface Voting {
   /** The last round in which it has told the leader that it is there. Without that, the server says `hello`. */
   readonly reported?: number;
   /** Sees each message first: whoever sent it may complete the majority that a round waits for. */
-  notePresence(from: NodeId, message: Json): void;
-  message(from: NodeId, message: Json): void;
+  notePresence(from: NodeId, message: Received): void;
+  message(from: NodeId, message: Received): void;
   turn(): void;
   onRoundEntered?(): void;
   forgetBefore?(round: number): void;
@@ -47,26 +47,32 @@ export class Server implements Machine<Json, DiskEntry> {
     this.tick();
   }
 
-  message(from: NodeId, message: Json): void {
-    const hello = helloOf(message);
-    if (hello !== null) this.rounds.noteHeard(from, hello.round);
-    this.voting.notePresence(from, message);
+  message(from: NodeId, json: Json): void {
+    const message = parse(json);
+    if (message?.type === 'hello') this.rounds.noteHeard(from, message.body.round);
+    else if (message !== null) this.voting.notePresence(from, message);
     this.tick();
-    if (hello !== null) {
-      this.membership.noteHello(from, hello);
-      this.catchUp.learnDecided(from, hello.confirmed);
+    if (message !== null) this.#handle(from, message);
+  }
+
+  #handle(from: NodeId, message: Received): void {
+    switch (message.type) {
+      case 'hello':
+        this.membership.noteHello(from, message.body);
+        return this.catchUp.learnDecided(from, message.body.confirmed);
+      case 'forward':
+        return this.entries.forwarded(message.body);
+      case 'fetch':
+        return this.catchUp.answerFetch(from, message.body);
+      case 'catchup':
+        return this.catchUp.receiveCatchup(from, message.body);
+      case 'snapshot':
+        return this.catchUp.receiveSnapshot(from, message.body);
+      case 'parts':
+        return this.catchUp.answerParts(from, message.body);
+      default:
+        return this.voting.message(from, message);
     }
-    const forward = forwardOf(message);
-    if (forward !== null) this.entries.forwarded(forward);
-    const fetch = fetchOf(message);
-    if (fetch !== null) this.catchUp.answerFetch(from, fetch);
-    const catchup = catchupOf(message);
-    if (catchup !== null) this.catchUp.receiveCatchup(from, catchup);
-    const snapshot = snapshotOf(message);
-    if (snapshot !== null) this.catchUp.receiveSnapshot(from, snapshot);
-    const parts = partsOf(message);
-    if (parts !== null) this.catchUp.answerParts(from, parts);
-    this.voting.message(from, message);
   }
 
   timer(name: string): void {
