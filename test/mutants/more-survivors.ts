@@ -74,13 +74,6 @@ export const MORE_SURVIVORS: readonly Explained[] = [
     'equivalent: the node promises this ballot next, and new ballots lie above its promise too',
   ),
   survivor(
-    'paxos/candidacy.ts',
-    'this.stuckTicks = 0;',
-    'this.stuckTicks = 0; if (ballot > this.acceptor.promised && ballot > this.proposer…',
-    'if (ballot > this.acceptor.promised && ballot > this.proposer.ballot) this.lose();…',
-    'harmless: the loser may back off once more, and begins no ballot afterwards unless it has work',
-  ),
-  survivor(
     'paxos/catch-up.ts',
     'this.pace.answered();',
     'this.pace.answered(); this.isAsking = false;',
@@ -107,20 +100,6 @@ export const MORE_SURVIVORS: readonly Explained[] = [
     'this.acceptor.forget(forgotten);',
     ';',
     'harmless: votes before the snapshot stay in memory, and no promise reports them',
-  ),
-  survivor(
-    'paxos/process.ts',
-    'this.proposer.establish();',
-    "this.proposer.establish(); if (this.options.leader.mode !== 'any') { this.detector.lead(thi…",
-    "if (this.options.leader.mode !== 'any') { this.detector.lead(this.proposer.ballot, this.…",
-    'equivalent: neither of the two reads what the other one changes',
-  ),
-  survivor(
-    'paxos/candidacy.ts',
-    'this.heardProposer(from, ballot, decidedTo);',
-    'this.heardProposer(from, ballot, decidedTo); this.stuckTicks = 0;',
-    'this.stuckTicks = 0; this.heardProposer(from, ballot, decidedTo);',
-    'equivalent: nothing that is called looks at stuckTicks',
   ),
   survivor(
     'paxos/candidacy.ts',
@@ -247,13 +226,6 @@ export const MORE_SURVIVORS: readonly Explained[] = [
     'this.isTold = false;',
     ';',
     'equivalent: an earlier attempt ends only with a heartbeat, which has reset it already',
-  ),
-  survivor(
-    'paxos/candidacy.ts',
-    'this.detector.leader = null;',
-    'this.detector.leader = null; this.waitForLeader();',
-    'this.waitForLeader(); this.detector.leader = null;',
-    "equivalent: the time to wait depends on the leader's ballot, not on its name",
   ),
   survivor(
     'paxos/compaction.ts',

@@ -211,15 +211,6 @@ export const SURVIVORS: readonly Explained[] = [
   ),
   survivor(
     'paxos/process.ts',
-    'if (this.membership.others.length > 0) this.env.send(this.membership.others, ' +
-      "{ type: 'gossip', decidedTo: this.learner.decidedTo, " +
-      'asks: this.membership.change !== null });',
-    'this.membership.others.length > 0',
-    'this.membership.others.length >= 0',
-    'equivalent: a message to no receivers is not sent',
-  ),
-  survivor(
-    'paxos/process.ts',
     'if (this.scout.preparedMs <= overdueMs) this.scout.prepareAll();',
     'this.scout.preparedMs <= overdueMs',
     'this.scout.preparedMs < overdueMs',

@@ -1,11 +1,12 @@
-// Who may propose: which commands a process takes, when it begins a ballot, and how it reacts to a higher one.
-// The options `leader`, `backoff` and `allAboard` choose among the rules. Nothing here is durable. Safety needs only
-// that a new ballot lies above this node's promise; all else serves progress.
+// When a process begins a ballot, and how it reacts to a higher one. What differs between the values of the option
+// `leader` is in leader-modes/. Nothing here is durable. Safety needs only that a new ballot lies above this node's
+// promise; all else serves progress.
 
 import type { Command, NodeId, Reconfigure } from '../../contract.ts';
 import type { Acceptor } from './acceptor.ts';
 import type { Configurations } from './configurations.ts';
 import type { FailureDetector } from './failure-detector.ts';
+import type { LeaderMode } from './leader-modes/mode.ts';
 import type { Learner } from './learner.ts';
 import type { Membership } from './membership.ts';
 import { BALLOT_STEP, ballotAbove, type Nack, numberOf } from './messages.ts';
@@ -13,14 +14,6 @@ import type { PaxosEnv, Settings } from './options.ts';
 import type { Proposer } from './proposer.ts';
 import { FIRST_LATE_BALLOT, type Quorums } from './quorums.ts';
 import type { Scout } from './scout.ts';
-
-/**
- * How often the back-off may double. It has to become long enough for every member to complete both phases in turn:
- * with 3 doublings, eight proposers decided nothing for 20 s over links with 5 % loss.
- */
-const MAX_DOUBLINGS = 6;
-/** Length of a fixed back-off, in periods. */
-const FIXED_PERIODS = 3;
 
 export class Candidacy {
   readonly env: PaxosEnv;
@@ -33,15 +26,11 @@ export class Candidacy {
   readonly detector: FailureDetector;
   readonly membership: Membership;
   readonly scout: Scout;
+  readonly mode: LeaderMode;
   /** The highest ballot seen in any message. */
   highestBallot = 0;
   /** The first slot of the last page that the candidate of the promised ballot has asked for. */
   lastAskedPage = 0;
-  /** Ticks without progress after slot `stuckAt`, while a later slot has a value and no proposer is heard. */
-  stuckTicks = 0;
-  stuckAt = 0;
-  backingOff = false;
-  duels = 0;
   /** Whether an early ballot has failed, so that this process uses ordinary quorums until it restarts. */
   allAboardFailed = false;
 
@@ -58,6 +47,7 @@ export class Candidacy {
       | 'detector'
       | 'membership'
       | 'scout'
+      | 'mode'
     >,
   ) {
     this.env = parts.env;
@@ -70,42 +60,24 @@ export class Candidacy {
     this.detector = parts.detector;
     this.membership = parts.membership;
     this.scout = parts.scout;
+    this.mode = parts.mode;
   }
 
-  /** Whether there is one distinguished proposer, which is replaced when it fails. */
-  get isElected(): boolean {
-    return this.options.leader.mode === 'stable' || this.options.leader.mode === 'roundRobin';
-  }
-
-  get isStableLeader(): boolean {
-    return this.options.leader.mode === 'stable' && this.proposer.phase === 'established';
-  }
-
-  get takesCommands(): boolean {
-    const { mode, node } = this.options.leader;
-    return (
-      (mode === 'any' && this.membership.isMember && this.acceptor.recovery === null) ||
-      this.proposer.phase === 'established' ||
-      (mode === 'fixed' && node === this.env.self)
-    );
+  get isStickyLeader(): boolean {
+    return this.mode.isSticky && this.proposer.phase === 'established';
   }
 
   submit(command: Command): void {
     if (this.proposer.owned.has(command.id)) return;
-    if (!this.takesCommands)
-      this.env.reject(
-        command.id,
-        this.options.leader.mode === 'any' ? 'no-quorum' : 'not-leader',
-        this.detector.leader ?? undefined,
-      );
+    const { refusal } = this.mode;
+    if (refusal !== null) this.env.reject(command.id, refusal, this.detector.leader ?? undefined);
     else if (!this.proposer.enqueue(command)) this.env.reject(command.id, 'busy');
   }
 
   reconfigure(command: Command<Reconfigure>): void {
     const { latest } = this.configurations;
     if (this.membership.change?.command.id === command.id || latest.change?.id === command.id) return;
-    if (!this.takesCommands || (this.isElected && this.proposer.phase !== 'established'))
-      this.env.reject(command.id, 'not-leader', this.detector.leader ?? undefined);
+    if (this.mode.refusal !== null) this.env.reject(command.id, 'not-leader', this.detector.leader ?? undefined);
     else this.membership.begin(command);
   }
 
@@ -113,24 +85,23 @@ export class Candidacy {
 
   start(isNew: boolean): void {
     this.highestBallot = this.acceptor.promised;
-    const { mode, node } = this.options.leader;
-    if (node === this.env.self && (mode === 'fixed' || isNew)) this.campaign();
-    else this.waitForLeader();
+    if (this.mode.campaignsAtStart(isNew)) this.campaign();
+    else this.mode.waitForLeader?.();
   }
 
   /** Begins phase 1 in a new ballot, or repeats it in the current one if no higher ballot was seen. */
   campaign(): void {
     if (!this.membership.isMember || this.acceptor.recovery !== null) {
-      this.waitForLeader();
+      this.mode.waitForLeader?.();
       return;
     }
     if (this.proposer.phase !== 'preparing') {
       this.proposer.begin(this.nextBallot());
       this.highestBallot = this.proposer.ballot;
-      if (this.isElected) this.detector.leader = null;
+      if (this.mode.isElected) this.detector.leader = null;
     }
     this.scout.prepareAll();
-    this.waitForLeader();
+    this.mode.waitForLeader?.();
   }
 
   campaignAnew(): void {
@@ -148,24 +119,6 @@ export class Candidacy {
       : ballotAbove(Math.max(above, FIRST_LATE_BALLOT - BALLOT_STEP), number);
   }
 
-  /**
-   * Sets the time after which this node campaigns. Under roundRobin, the next node in order waits one timeout, the one
-   * after it two, and so on.
-   */
-  waitForLeader(): void {
-    if (!this.isElected) return;
-    if (this.options.leader.mode === 'stable') {
-      this.detector.wait(null);
-      return;
-    }
-    const { members } = this.configurations;
-    const last = members.findIndex((member) => numberOf(member) === this.detector.leaderBallot % BALLOT_STEP);
-    const own = members.indexOf(this.env.self);
-    if (own < 0) return;
-    const after = this.detector.leaderBallot === 0 ? own + 1 : (own - last + members.length) % members.length;
-    this.detector.wait(after === 0 ? members.length : after);
-  }
-
   // Giving it up
 
   /**
@@ -175,7 +128,7 @@ export class Candidacy {
   onNack(from: NodeId, { promised }: Nack): void {
     this.highestBallot = Math.max(this.highestBallot, promised);
     if (promised <= this.proposer.ballot) return;
-    const wasMissed = this.isStableLeader && promised % BALLOT_STEP === numberOf(from);
+    const wasMissed = this.isStickyLeader && promised % BALLOT_STEP === numberOf(from);
     if (wasMissed && this.hearsQuorum(Infinity)) this.campaignAnew();
     else this.lose();
   }
@@ -185,10 +138,9 @@ export class Candidacy {
     if (this.proposer.isPassive) return;
     if (this.quorums.isEarly(this.proposer.ballot)) this.allAboardFailed = true;
     this.proposer.lose();
-    if (this.options.leader.mode === 'any') {
-      if (this.hasWork) this.backOff();
-    } else if (this.options.leader.mode === 'fixed') this.campaign();
-    else this.becomeFollower('not-leader');
+    const next = this.mode.onPreempted();
+    if (next === 'campaign') this.campaign();
+    else if (next === 'follow') this.becomeFollower('not-leader');
   }
 
   stepDown(): void {
@@ -198,21 +150,20 @@ export class Candidacy {
 
   becomeFollower(reason: 'not-leader' | 'no-quorum'): void {
     if (this.detector.leader === this.env.self) this.detector.leader = null;
-    this.waitForLeader();
+    this.mode.waitForLeader?.();
     for (const command of this.proposer.drop()) this.env.reject(command.id, reason, this.detector.leader ?? undefined);
     this.membership.giveUpChange('not-leader');
   }
 
   /** Called once per period in phase 2. A leader that no quorum answers steps down for one that has a quorum. */
   keepsBallot(): boolean {
-    if (this.isElected && !this.hearsQuorum(Infinity)) {
+    if (this.mode.isElected && !this.hearsQuorum(Infinity)) {
       this.stepDown();
       return false;
     }
     const { ballot } = this.proposer;
     return !(
-      this.quorums.isEarly(ballot) &&
-      this.fallBackToMajorities(this.options.leader.mode === 'any' || this.hearsQuorum(ballot))
+      this.quorums.isEarly(ballot) && this.fallBackToMajorities(!this.mode.hasLeader || this.hearsQuorum(ballot))
     );
   }
 
@@ -241,11 +192,11 @@ export class Candidacy {
   heardCandidate(from: NodeId, ballot: number, slot: number): boolean {
     this.highestBallot = Math.max(this.highestBallot, ballot);
     if (ballot > this.acceptor.promised && from !== this.detector.leader && this.hasLeader()) return false;
-    this.stuckTicks = 0;
+    this.mode.onRival?.();
     if (ballot > this.acceptor.promised) this.yieldTo(ballot);
     // Each new page that the candidate asks for postpones this node's own campaign, or long promises would never end.
     else if (ballot === this.acceptor.promised && slot > this.lastAskedPage && this.detector.leader === null)
-      this.waitForLeader();
+      this.mode.waitForLeader?.();
     if (ballot >= this.acceptor.promised) this.lastAskedPage = slot;
     return true;
   }
@@ -255,20 +206,20 @@ export class Candidacy {
    * others: a node that only misses this leader would depose it. A leader without its quorum falls silent.
    */
   hasLeader(): boolean {
-    return this.isStableLeader || (this.options.leader.mode === 'stable' && this.detector.hearsLeader);
+    return this.isStickyLeader || (this.mode.isSticky && this.detector.hearsLeader);
   }
 
   /** Gives the candidate of a higher ballot one timeout to become the leader. */
   yieldTo(ballot: number): void {
     if (ballot > this.proposer.ballot) this.lose();
-    if (!this.isElected || ballot <= this.detector.leaderBallot) return;
+    if (!this.mode.isElected || ballot <= this.detector.leaderBallot) return;
     this.detector.leader = null;
-    this.waitForLeader();
+    this.mode.waitForLeader?.();
   }
 
   heardProposal(from: NodeId, ballot: number, decidedTo: number): void {
     this.heardProposer(from, ballot, decidedTo);
-    this.stuckTicks = 0;
+    this.mode.onRival?.();
     if (ballot > this.acceptor.promised && ballot > this.proposer.ballot) this.lose();
   }
 
@@ -279,7 +230,7 @@ export class Candidacy {
     const left =
       latest.settled && decidedTo <= this.learner.decidedTo && this.membership.isMember && !members.includes(from);
     if (
-      !this.isElected ||
+      !this.mode.isElected ||
       left ||
       ballot < this.acceptor.promised ||
       ballot < this.detector.leaderBallot ||
@@ -288,59 +239,6 @@ export class Candidacy {
       return;
     if (ballot > this.proposer.ballot) this.lose();
     this.detector.follow(from, ballot);
-    this.waitForLeader();
-  }
-
-  // Without a leader
-
-  /** Under `any`, whether there is something to propose, or a slot to finish for another proposer. */
-  get hasWork(): boolean {
-    return this.proposer.hasValues || this.proposer.waiting.size > 0 || this.stuckTicks >= 2;
-  }
-
-  /** Under `any`, whoever has something to propose begins a ballot. */
-  campaignIfAsked(): void {
-    if (this.options.leader.mode === 'any' && this.proposer.hasValues && !this.backingOff && this.proposer.isPassive)
-      this.campaign();
-  }
-
-  /**
-   * Under `any`, some node must finish a slot or a change of members whose proposer is gone. It campaigns after two
-   * periods without progress.
-   */
-  watchStuckSlots(): void {
-    const { decidedTo } = this.learner;
-    const isUnfinished = this.acceptor.lastSlot > decidedTo || !this.configurations.latest.settled;
-    const stuck = isUnfinished && decidedTo === this.stuckAt && this.proposer.isPassive;
-    this.stuckTicks = stuck ? this.stuckTicks + 1 : 0;
-    this.stuckAt = decidedTo;
-    if (this.stuckTicks >= 2) this.backOff();
-  }
-
-  /** Waits before the next ballot, so that a duelling proposer has time for its two round trips. */
-  backOff(): void {
-    if (this.backingOff) return;
-    this.backingOff = true;
-    this.env.setTimer('backOff', this.backOffPeriods() * this.detector.periodMs);
-  }
-
-  backOffPeriods(): number {
-    switch (this.options.backoff) {
-      case 'none':
-        return 0;
-      case 'fixed':
-        return FIXED_PERIODS;
-      default:
-        return 2 + this.env.random() * 2 ** Math.min(this.duels++, MAX_DOUBLINGS);
-    }
-  }
-
-  endBackOff(): void {
-    this.backingOff = false;
-    if (this.hasWork && this.proposer.isPassive) this.campaign();
-  }
-
-  succeeded(): void {
-    this.duels = 0;
+    this.mode.waitForLeader?.();
   }
 }

@@ -99,12 +99,16 @@ export class Commander {
     this.responseTimes.alive(from, this.env.now() - this.heartbeatMs);
   }
 
-  /** Sends retransmissions, and heartbeats to those who got no proposal in this period. */
+  /** Sends retransmissions. */
   repeat(overdueMs: number): void {
     for (const member of this.configurations.members) if (member !== this.env.self) this.resend(member, overdueMs);
     this.proposer.resent(overdueMs, this.env.now());
+  }
+
+  /** Sends a heartbeat to those who got no proposal in this period. */
+  heartbeat(): void {
     const untold = this.announcedToAll ? (this.membership.change?.command.op.add ?? []) : this.membership.others;
-    if (this.options.leader.mode === 'any' || untold.length === 0) return;
+    if (untold.length === 0) return;
     this.env.send(untold, this.progressMessage('heartbeat'));
     this.heartbeatMs = this.env.now();
     if (!this.announcedToAll) this.announcedTo = this.learner.decidedTo;

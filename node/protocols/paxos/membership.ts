@@ -13,7 +13,7 @@ import type { Command, NodeId, Reconfigure } from '../../contract.ts';
 import type { Configurations } from './configurations.ts';
 import type { Learner } from './learner.ts';
 import { numberOf } from './messages.ts';
-import type { PaxosEnv, Settings } from './options.ts';
+import { type PaxosEnv, permanentLeader, type Settings } from './options.ts';
 import type { Proposer } from './proposer.ts';
 import { quorumProblem } from './quorums.ts';
 import type { Proposal } from './values.ts';
@@ -89,13 +89,13 @@ export class Membership {
   membersAfter({ add, remove }: Reconfigure): readonly NodeId[] | null {
     const { members } = this.configurations.latest;
     const next = [...members.filter((id) => !remove.includes(id)), ...add];
-    const { node } = this.options.leader;
+    const leader = permanentLeader(this.options.leader);
     const possible =
       next.length > 0 &&
       add.every((id) => numberOf(id) !== null && !members.includes(id)) &&
       remove.every((id) => members.includes(id)) &&
       quorumProblem(this.options, next.length) === null &&
-      (this.options.leader.mode !== 'fixed' || node === null || next.includes(node));
+      (leader === null || next.includes(leader));
     return possible ? next : null;
   }
 

@@ -82,6 +82,11 @@ export function leaderOf(text: string): Leader | null {
     : null;
 }
 
+/** The node that is the leader for ever, if there is one. */
+export function permanentLeader({ mode, node }: Leader): NodeId | null {
+  return mode === 'fixed' ? node : null;
+}
+
 function resolveLeader(given: string, facts: Facts, problems: Problems): string {
   const refuse = (message: string) => {
     problems.refuse('leader', message);

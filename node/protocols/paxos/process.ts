@@ -26,6 +26,11 @@ import { Commander } from './commander.ts';
 import { Compaction, type Installed } from './compaction.ts';
 import { Configurations } from './configurations.ts';
 import { FailureDetector } from './failure-detector.ts';
+import { AnyProposer } from './leader-modes/any.ts';
+import { FixedLeader } from './leader-modes/fixed.ts';
+import type { LeaderMode } from './leader-modes/mode.ts';
+import { RoundRobinLeader } from './leader-modes/round-robin.ts';
+import { StableLeader } from './leader-modes/stable.ts';
 import { Learner } from './learner.ts';
 import { Membership } from './membership.ts';
 import {
@@ -39,13 +44,15 @@ import {
   type PromisePage,
   type Propose,
 } from './messages.ts';
-import { type PaxosEnv, type Settings, settledOptions } from './options.ts';
+import { type PaxosEnv, permanentLeader, type Settings, settledOptions } from './options.ts';
 import { Proposer } from './proposer.ts';
 import { Quorums } from './quorums.ts';
 import { Recovery } from './recovery.ts';
 import { Scout } from './scout.ts';
 import { Tally } from './tally.ts';
 import { type Proposal, valueOf } from './values.ts';
+
+const MODES = { stable: StableLeader, roundRobin: RoundRobinLeader, fixed: FixedLeader, any: AnyProposer };
 
 export class Process implements Machine<Json, Entry> {
   readonly env: PaxosEnv;
@@ -59,6 +66,7 @@ export class Process implements Machine<Json, Entry> {
   readonly tally: Tally;
   readonly catchUp: CatchUp;
   readonly membership: Membership;
+  readonly mode: LeaderMode;
   readonly scout: Scout;
   readonly commander: Commander;
   readonly candidacy: Candidacy;
@@ -74,10 +82,11 @@ export class Process implements Machine<Json, Entry> {
     this.learner = new Learner(env, new CommandIndex(), this.configurations);
     this.acceptor = new Acceptor(env, this.learner);
     this.proposer = new Proposer(this.learner, this.quorums, this.options);
-    this.detector = new FailureDetector(env, timeoutMs, leader.mode === 'fixed' ? leader.node : null);
+    this.detector = new FailureDetector(env, timeoutMs, permanentLeader(leader));
     this.tally = new Tally(this.quorums, this.learner);
     this.catchUp = new CatchUp(env, this.learner);
     this.membership = new Membership(this);
+    this.mode = new MODES[leader.mode](this);
     this.scout = new Scout(this);
     this.commander = new Commander(this);
     this.candidacy = new Candidacy(this);
@@ -115,7 +124,7 @@ export class Process implements Machine<Json, Entry> {
         return this.compaction.onFetch(from, message);
       case 'recovering':
         this.membership.onJoinerProgress(from, message.decidedTo);
-        return this.recovery.onRecovering(from, message, this.options.leader.mode === 'any');
+        return this.recovery.onRecovering(from, message, !this.mode.hasLeader);
       case 'recovered':
         return this.recovery.onRecovered(message);
     }
@@ -124,7 +133,7 @@ export class Process implements Machine<Json, Entry> {
   timer(name: string): void {
     if (name === 'tick') this.tick();
     else if (name === 'election') this.candidacy.campaign();
-    else if (name === 'backOff') this.candidacy.endBackOff();
+    else if (name === 'backOff' && this.mode.endBackOff?.() === true) this.candidacy.campaign();
   }
 
   commands(batch: readonly Command[]): void {
@@ -136,7 +145,7 @@ export class Process implements Machine<Json, Entry> {
   }
 
   turn(): void {
-    this.candidacy.campaignIfAsked();
+    if (this.mode.wantsBallot?.() === true) this.candidacy.campaign();
     if (this.proposer.phase === 'established' && !this.proposeAll()) this.commander.announceDecided();
     this.acceptor.flush(this.options.learners === 'broadcast' ? [...this.membership.others, this.env.self] : null);
     this.recovery.end();
@@ -149,14 +158,14 @@ export class Process implements Machine<Json, Entry> {
 
   status(): Status {
     const { phase, ballot } = this.proposer;
-    const any = this.options.leader.mode === 'any';
+    const { hasLeader } = this.mode;
     const leads = phase === 'established';
-    const idle = any ? 'acceptor' : 'follower';
-    const working = any ? 'proposer' : 'leader';
+    const idle = hasLeader ? 'follower' : 'acceptor';
+    const working = hasLeader ? 'leader' : 'proposer';
     const passive = this.acceptor.recovery === null ? idle : 'recovering';
     return {
       role: leads ? working : phase === 'preparing' ? 'candidate' : passive,
-      leader: any ? null : this.detector.leader,
+      leader: hasLeader ? this.detector.leader : null,
       epoch: leads ? ballot : Math.max(this.acceptor.promised, this.detector.leaderBallot),
       lastSlot: this.acceptor.lastSlot,
       commitSlot: this.learner.decidedTo,
@@ -203,18 +212,11 @@ export class Process implements Machine<Json, Entry> {
     } else if (phase === 'established' && this.candidacy.keepsBallot()) {
       if (this.scout.preparedMs <= overdueMs) this.scout.prepareMissing();
       this.commander.repeat(overdueMs);
+      if (this.mode.hasLeader) this.commander.heartbeat();
     }
-    if (this.options.leader.mode === 'any' && this.membership.isMember) {
-      if (this.membership.others.length > 0)
-        this.env.send(this.membership.others, {
-          type: 'gossip',
-          decidedTo: this.learner.decidedTo,
-          asks: this.membership.change !== null,
-        });
-      this.candidacy.watchStuckSlots();
-    }
+    this.mode.tick?.();
     this.membership.tick();
-    this.recovery.askForVote(this.options.leader.mode === 'any' ? this.membership.others : [this.detector.leader]);
+    this.recovery.askForVote(this.mode.helpers);
     this.compaction.tick();
     this.commander.endPeriod();
   }
@@ -250,7 +252,7 @@ export class Process implements Machine<Json, Entry> {
 
   establish(): void {
     this.proposer.establish();
-    if (this.options.leader.mode !== 'any') {
+    if (this.mode.hasLeader) {
       this.detector.lead(this.proposer.ballot, this.membership.others);
       this.commander.takeOver();
     }
@@ -291,7 +293,7 @@ export class Process implements Machine<Json, Entry> {
     } else if (this.options.learners === 'broadcast') this.learnFrom(from, message);
     const chosen = this.proposer.accepted(from, message);
     if (chosen.length === 0) return;
-    this.candidacy.succeeded();
+    this.mode.onChosen?.();
     this.recovery.noteReturnsChosen(chosen);
     this.decide(chosen);
   }
