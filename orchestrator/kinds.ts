@@ -123,6 +123,8 @@ export type Plan = {
     readonly timeoutMs: number;
     /** An attempt that is not answered within this time is repeated at another node. */
     readonly retryMs: number;
+    /** After such a retry, clients avoid the node only while it answers nothing else. Absent: in any case. */
+    readonly avoid?: 'silent';
     /** How long a client waits after a refusal. exponential: firstMs, doubled each time up to mostMs, with jitter. */
     readonly backOff: {
       readonly kind: 'none' | 'fixed' | 'exponential';

@@ -117,7 +117,7 @@ function checkTimes({ load, run }: Settings, settleMs: number, document: Experim
       document,
       ['load', 'retry'],
       `${load.retry}ms is longer than load.timeout, ${load.timeout}ms`,
-      'retry within the timeout; leave it out for a quarter of it',
+      'retry within the timeout; raise load.timeout, or leave load.retry out',
     );
   }
   if (run.warmup + run.measure > 86_400_000)

@@ -8,6 +8,7 @@ import { randomStream } from '../../node/kit/random.ts';
 import type { Registry } from '../builtins.ts';
 import type { Action, Machines, Plan } from '../kinds.ts';
 import { peakFactor } from '../load/arrivals.ts';
+import { planWithClientDefaults } from '../load/client-defaults.ts';
 import { usesAutocannon } from '../load/generators.ts';
 import type { Loop } from '../load/loop.ts';
 import { membersOf } from '../members.ts';
@@ -266,6 +267,13 @@ function planOf(
  * LabErrors.
  */
 export function makePlans(experiment: Experiment, request: PlanRequest): Plan[] {
+  return planWithClientDefaults(experiment, (each, once) =>
+    makePlansAsGiven(each, once ? { ...request, repeat: 1 } : request),
+  );
+}
+
+/** With the fixed client defaults of earlier versions: a timeout of 5 s, and a retry after a quarter of it. */
+export function makePlansAsGiven(experiment: Experiment, request: PlanRequest): Plan[] {
   const plans: Plan[] = [];
   const loops: readonly (Loop | null)[] = request.load === 'both' ? ['open', 'closed'] : [request.load ?? null];
   experiment.variants.forEach((variant, index) => {

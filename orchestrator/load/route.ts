@@ -1,5 +1,6 @@
-// Chooses the node that a client asks: the nearest, each in turn, or the leader. A node that could not be reached is
-// avoided for a while, and one with an open circuit breaker is never asked.
+// Chooses the node that a client asks: the nearest, each in turn, or the leader. A node that could not be reached
+// or is silent is avoided for a while, and one with an open circuit breaker is never asked. A slow node is not avoided:
+// clients that left it might happen on the leader, and measure less than their region's latency.
 
 import type { NodeId } from '../../node/contract.ts';
 import type { Reply } from '../../node/ports.ts';
@@ -27,6 +28,8 @@ export class Route {
   #order: readonly NodeId[];
   readonly #target: Plan['load']['target'];
   readonly #suspectUntil = new Map<NodeId, number>();
+  /** When each node last answered ok; null: the plan is of a version whose clients avoided slow nodes too. */
+  readonly #servedAtMs: Map<NodeId, number> | null;
   /** Empty: the plan has no breakers. */
   readonly #breakers = new Map<NodeId, Breaker>();
   #leader: NodeId | null;
@@ -38,6 +41,7 @@ export class Route {
     this.#order = this.#nearest.filter((node) => members.includes(node));
     this.#target = plan.load.target;
     this.#leader = plan.leader;
+    this.#servedAtMs = plan.load.avoid === 'silent' ? new Map() : null;
     const { breaker } = plan.load;
     if (breaker !== null)
       for (const node of this.#nearest)
@@ -88,8 +92,13 @@ export class Route {
 
   /** reply null: no answer came in time. sentMs: when the attempt left. */
   answered(node: NodeId, reply: Reply | null, sentMs: number, nowMs: number): void {
-    if (reply === null || (reply.outcome === 'unknown' && reply.reason === 'connection'))
+    const isSilent = () => (this.#servedAtMs?.get(node) ?? -Infinity) <= Math.max(sentMs, nowMs - SUSPECT_MS);
+    if (reply === null ? isSilent() : reply.outcome === 'unknown' && reply.reason === 'connection')
       this.#suspectUntil.set(node, nowMs + SUSPECT_MS);
+    else if (reply?.outcome === 'ok' && this.#servedAtMs !== null) {
+      this.#servedAtMs.set(node, nowMs);
+      this.#suspectUntil.delete(node);
+    }
     const breaker = this.#breakers.get(node);
     if (isFailure(reply)) breaker?.failed(nowMs);
     else breaker?.succeeded(sentMs);
