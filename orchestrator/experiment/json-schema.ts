@@ -123,7 +123,8 @@ const KEYS: { readonly [path: string]: string } = {
   'load.target': 'which node a client asks',
   'load.atFollower': 'what a follower does with a command: passes it on, or names the leader',
   'load.timeout': 'from the intended send time; then the outcome is unknown; the default grows where commits are slow',
-  'load.retry': 'an unanswered attempt is repeated at another node after this; by default a quarter of the timeout, ' +
+  'load.retry':
+    'an unanswered attempt is repeated at another node after this; by default a quarter of the timeout, ' +
     'and no less than a healthy commit takes',
   'load.backoff': 'how long a client waits before it repeats an attempt',
   'load.breaker': 'a client leaves a node alone after so many failures in a row; null: never',

@@ -77,7 +77,7 @@ describe('what cannot be is refused with its place, its value and the remedy', (
       'a retry above the timeout',
       'load: { retry: 6s }',
       'x.yaml:3:16: load.retry: 6000ms is longer than load.timeout',
-      'a quarter',
+      'raise load.timeout',
     ],
     [
       'forwarding to the leader that is asked',

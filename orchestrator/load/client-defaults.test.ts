@@ -2,8 +2,8 @@
 // what the experiment sets.
 
 import { expect, test } from 'vitest';
-import { runPlan } from '../../test/run-plan.ts';
 import { raft } from '../../node/protocols/raft.ts';
+import { runPlan } from '../../test/run-plan.ts';
 import { BUILTINS, createRegistry } from '../builtins.ts';
 import { parseExperiment } from '../experiment/experiment.ts';
 import { makePlans } from '../experiment/plan.ts';

@@ -55,7 +55,10 @@ function slowestWith(facts: Facts, plan: Plan, subject: AnySubject): SlowestComm
   const expectedMs = modelled.includes(null) ? null : Math.max(...modelled.map((ms) => ms ?? 0));
   // The client's trip, a forward and two phases; each phase may wait for a tick, and for a flush that is under way.
   const estimatedMs =
-    Math.max(...paths.map(({ region, entries }) => farthestMs(region, entries))) + 3 * tripMs + 2 * tickMs + 4 * fsyncMs;
+    Math.max(...paths.map(({ region, entries }) => farthestMs(region, entries))) +
+    3 * tripMs +
+    2 * tickMs +
+    4 * fsyncMs;
   // A loss is noticed after a round trip and repaired in another, or in the next tick.
   const repairMs = loses ? 2 * tripMs + tickMs : 0;
   // Six hops, each late by twice its jitter.
