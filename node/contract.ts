@@ -316,6 +316,20 @@ export type Facts = {
   readonly clockErrorMs: number;
   readonly fsyncMs: number;
   readonly frameBytes: number;
+  // The rest is for the defaults and warnings of `resolve`. It is absent where no experiment is planned.
+  /** The load before any fault multiplies it. An open loop has a rate, a closed loop has connections. */
+  readonly load?: {
+    readonly ratePerSecond: number | null;
+    readonly connections: number | null;
+    /** The mean size of a command as JSON. */
+    readonly commandBytes: number;
+  };
+  /** The highest loss of a link between nodes, without faults: 0 to 1. */
+  readonly loss?: number;
+  /** The bandwidth of the slowest link between nodes; null if none is limited. */
+  readonly bytesPerSecond?: number | null;
+  /** After how much silence a node should suspect its leader, where the experiment sets that for all protocols. */
+  readonly failureDetectionMs?: number | null;
 };
 
 // oxlint-disable-next-line typescript/no-explicit-any -- a registry holds protocols of every Message, Entry and Options

@@ -17,21 +17,24 @@ function isRange(value: unknown): value is Range {
   );
 }
 
-/** `given` is a range, or 'auto' for the shortest one that suits the network. */
+/**
+ * `given` is a range, or 'auto': the experiment's failure detection time, or else the shortest that suits the network.
+ */
 export function resolveTimeoutMs(option: string, given: unknown, facts: Facts, problems: Problems): Range {
   const roundTripMs = largestRoundTripMs(facts) + facts.fsyncMs;
   const leastMs = Math.ceil(ROUND_TRIPS * roundTripMs);
   const automatic = leastMs <= DEFAULT_TIMEOUT_MS[0] ? DEFAULT_TIMEOUT_MS : ([leastMs, 2 * leastMs] as const);
-  if (given === 'auto') return automatic;
-  if (!isRange(given)) {
+  const sharedMs = facts.failureDetectionMs ?? null;
+  const range = given !== 'auto' ? given : sharedMs === null ? automatic : [sharedMs, 2 * sharedMs];
+  if (!isRange(range)) {
     problems.wrong(option, 'auto or a rising range of milliseconds such as [150, 300]', given);
     return automatic;
   }
-  if (given[0] < leastMs)
+  if (range[0] < leastMs)
     problems.warn(
       option,
-      `${given[0]} ms is less than ${ROUND_TRIPS} of the largest round trips (${roundTripMs} ms with a durable ` +
+      `${range[0]} ms is less than ${ROUND_TRIPS} of the largest round trips (${roundTripMs} ms with a durable ` +
         `write): expect elections without a failure; auto takes [${automatic.join(', ')}]`,
     );
-  return given;
+  return range;
 }

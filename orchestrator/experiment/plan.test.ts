@@ -165,6 +165,10 @@ describe('links', () => {
         'measure: 4s, settle: 5s }\nleader: n2',
     );
     expect(told.facts).toEqual({
+      load: { ratePerSecond: 100, connections: null, commandBytes: 61 },
+      loss: 0,
+      bytesPerSecond: null,
+      failureDetectionMs: null,
       members: ['n1', 'n2', 'n3'],
       regions: { n1: 'lan', n2: 'lan', n3: 'lan' },
       leader: 'n2',

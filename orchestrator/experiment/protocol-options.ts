@@ -21,6 +21,7 @@ import type { Choice, Experiment, Settings } from './experiment.ts';
 import { resolveDrawn, resolveNamed } from './first-leader.ts';
 import type { Resolve } from './first-leader.ts';
 import { oneWaysOf } from './links.ts';
+import { linkFacts, loadFacts } from './sizing-facts.ts';
 
 /** How long a flush takes in the simulator when the experiment asks for a real disk. */
 export const SIMULATED_FSYNC_MS = 1;
@@ -37,7 +38,8 @@ function clockErrorMs({ clocks, run }: Settings, settleMs: number): number {
 }
 
 /** What a protocol may know of a plan, for its options and its closed form. No leader is pinned. */
-function factsOf({ settings, nodes, links, settleMs }: Environment): Facts {
+function factsOf(environment: Environment, { registry }: Experiment): Facts {
+  const { settings, nodes, links, settleMs } = environment;
   return {
     members: membersOf({ nodes }),
     regions: Object.fromEntries(nodes.map(({ id, region }) => [id, region])),
@@ -46,6 +48,9 @@ function factsOf({ settings, nodes, links, settleMs }: Environment): Facts {
     clockErrorMs: clockErrorMs(settings, settleMs),
     fsyncMs: settings.disk.fsync === 'real' ? SIMULATED_FSYNC_MS : settings.disk.fsync,
     frameBytes: settings.network.frame,
+    load: loadFacts(environment, registry),
+    ...linkFacts(environment),
+    failureDetectionMs: null,
   };
 }
 
@@ -111,7 +116,7 @@ export function resolveOptions(
       'leave spares out, or choose protocols that are reconfigurable',
     );
   }
-  const facts = factsOf(environment);
+  const facts = factsOf(environment, experiment);
   const leadershipOf = (options: Json): Leadership => protocol.leadership?.(options) ?? 'stable';
   const resolve: Resolve = (leader) =>
     protocol.resolve?.(merged.options, { ...facts, leader }) ?? { options: merged.options, problems: [] };
