@@ -18,7 +18,7 @@ import type { LogSize, Ports } from './ports.ts';
 import type { ReplicaConfig } from './replica-config.ts';
 import { Slots } from './slots.ts';
 import type { Transaction } from './slots.ts';
-import { decodeBody, decodeFrame, type Parcel, Reassembler } from './wire.ts';
+import { decodeBody, decodeFrame, type Parcel, Reassembler, runTag } from './wire.ts';
 
 export type Input =
   | { readonly type: 'start'; readonly entries: readonly Json[]; readonly log?: LogSize }
@@ -95,7 +95,7 @@ export class Replica {
     const peer = this.#peers.get(part.from);
     if (
       peer === undefined ||
-      part.run !== this.config.run ||
+      part.run !== (isEncoded ? runTag(this.config.run) : this.config.run) ||
       part.to !== this.config.self ||
       part.from === this.config.self
     ) {

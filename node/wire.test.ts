@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { NODE_BYTES } from '../orchestrator/runners/bytes.ts';
 import { bytesUnder } from './host/bytes.ts';
-import { decodeBody, decodeFrame, encodeFrames, MAC_BYTES, Reassembler, utf8Bytes } from './wire.ts';
+import { decodeBody, decodeFrame, encodeFrames, MAC_BYTES, Reassembler, utf8Bytes, runTag } from './wire.ts';
 import type { Header, Part } from './wire.ts';
 
 const header: Header = { run: 'r1', from: 'n1', to: 'n2', life: 3, kind: 'message' };
@@ -37,7 +37,13 @@ describe('frames', () => {
     const frames = framesOf('x'.repeat(5000));
     expect(frames.length).toBeGreaterThan(20);
     expect(Math.max(...frames.map((frame) => frame.length))).toBe(200);
-    expect(partOf(frames[2] as Uint8Array)).toMatchObject({ ...header, frame: 9, part: 2, parts: frames.length });
+    expect(partOf(frames[2] as Uint8Array)).toMatchObject({
+      ...header,
+      run: runTag(header.run),
+      frame: 9,
+      part: 2,
+      parts: frames.length,
+    });
   });
 
   test('every single flipped bit is found', () => {

@@ -6,12 +6,15 @@
 //   8  life (u32)     12 frame (u32) 16 part (u16) 18 parts (u16)
 //   20 run, from, to: a length byte and ASCII each; the rest is the body
 //
+// The run is a tag of fixed length (runTag), so that its name cannot change the size of a frame, and with it results.
+//
 // If the run has a secret (Bytes.mac), the version is 2 and the last 16 bytes of a frame are a MAC of all bytes before
 // them. Frames without a valid MAC are foreign. A recorded frame may be replayed, which does no harm: within its run it
 // is a late duplicate, which links cause too and every protocol tolerates; in another run the name and key differ.
 
 import { assert } from './assert.ts';
 import type { Json, NodeId } from './contract.ts';
+import { hash32 } from './kit/random.ts';
 
 /** Text and checksum functions, which the host supplies because pure code may not use Node.js. */
 export interface Bytes {
@@ -34,6 +37,7 @@ export type Header = {
   readonly life: number;
   readonly kind: Kind;
 };
+/** In a decoded frame, `run` is the tag; in a parcel it is the name. */
 export type Part = Header & {
   readonly frame: number;
   readonly part: number;
@@ -50,6 +54,15 @@ export type Parcel = Part & { readonly length: number; readonly frameBytes: numb
 const VERSION = { plain: 1, signed: 2 } as const;
 const FIXED_BYTES = 20;
 export const MAC_BYTES = 16;
+const TAG_BYTES = 8;
+
+let tagged = { run: '', tag: '' };
+
+/** What frames carry in place of the name of their run. */
+export function runTag(run: string): string {
+  if (run !== tagged.run || tagged.tag === '') tagged = { run, tag: hash32(run).toString(16).padStart(TAG_BYTES, '0') };
+  return tagged.tag;
+}
 
 function writeName(frame: Uint8Array, at: number, name: string): number {
   frame[at] = name.length;
@@ -95,7 +108,7 @@ function newFrame(length: number): Uint8Array {
 
 /** The number of bytes before the body. Names are ASCII. */
 function headerBytes(header: Header): number {
-  return FIXED_BYTES + 3 + header.run.length + header.from.length + header.to.length;
+  return FIXED_BYTES + 3 + TAG_BYTES + header.from.length + header.to.length;
 }
 
 /** How many bytes of a body fit into one frame. */
@@ -134,7 +147,7 @@ export function encodeFrames(
     frame[17] = part;
     frame[18] = parts >>> 8;
     frame[19] = parts;
-    writeName(frame, writeName(frame, writeName(frame, FIXED_BYTES, header.run), header.from), header.to);
+    writeName(frame, writeName(frame, writeName(frame, FIXED_BYTES, runTag(header.run)), header.from), header.to);
     frame.set(chunk, start);
     writeU32(frame, 4, bytes.crc32(frame.subarray(8, end)) ^ kind);
     if (mac !== undefined) frame.set(mac(frame.subarray(0, end)), end);

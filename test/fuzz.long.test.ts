@@ -14,7 +14,7 @@ import { readCommands } from '../node/host/commands.ts';
 import { randomStream } from '../node/kit/random.ts';
 import { commandOf } from '../node/kit/shape.ts';
 import { raft } from '../node/protocols/raft.ts';
-import { decodeBody, decodeFrame, encodeFrames, Reassembler } from '../node/wire.ts';
+import { decodeBody, decodeFrame, encodeFrames, Reassembler, runTag } from '../node/wire.ts';
 import { NODE_BYTES } from '../orchestrator/runners/bytes.ts';
 import { damaged } from '../orchestrator/verification/conformance/nonsense.ts';
 import { damagedFrame, forgedFrame, sentFrames } from './frames.ts';
@@ -68,7 +68,7 @@ class Expected {
       counts[part]++;
       return;
     }
-    if (part.run !== cluster.run || part.from !== 'n2' || part.to !== 'n1') {
+    if (part.run !== runTag(cluster.run) || part.from !== 'n2' || part.to !== 'n1') {
       counts.foreign++;
       return;
     }

@@ -8,7 +8,7 @@ import { isFields } from '../kit/shape.ts';
 import type { Fields } from '../kit/shape.ts';
 import type { ReplicaConfig } from '../replica-config.ts';
 import type { Bytes } from '../wire.ts';
-import { decodeFrame, encodeFrames, Reassembler } from '../wire.ts';
+import { decodeFrame, encodeFrames, Reassembler, runTag } from '../wire.ts';
 
 const MAX_MESSAGE_BYTES = 4 << 20;
 const MAX_SHOWN = 120;
@@ -97,7 +97,7 @@ export class Carrier {
   received(datagram: Uint8Array): void {
     const { config, bytes, now } = this.#parts;
     const part = decodeFrame(datagram, bytes);
-    if (part === 'corrupt' || part === 'foreign' || part.run !== config.run || part.to !== config.self) return;
+    if (part === 'corrupt' || part === 'foreign' || part.run !== runTag(config.run) || part.to !== config.self) return;
     const body = this.#reassemblers.get(part.from)?.add(part, now());
     if (body instanceof Uint8Array) this.#deliver(bytes.decode(body));
   }

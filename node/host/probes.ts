@@ -5,7 +5,7 @@
 import type { ProbeOrder, ProbeReport, ProbeSample } from '../../netem/probe.ts';
 import type { NodeId } from '../contract.ts';
 import type { ReplicaConfig } from '../replica-config.ts';
-import { decodeFrame, encodeFrames, kindOf, roomIn } from '../wire.ts';
+import { decodeFrame, encodeFrames, kindOf, roomIn, runTag } from '../wire.ts';
 import type { Bytes, Part } from '../wire.ts';
 
 export type ProbeParts = {
@@ -69,7 +69,7 @@ export class Probes {
     const part = decodeFrame(frame, this.#parts.bytes);
     const { self, run } = this.#parts.config;
     if (part === 'corrupt' || part === 'foreign') this.counters[part]++;
-    else if (part.run !== run || part.to !== self || !this.#parts.peers.has(part.from)) this.counters.foreign++;
+    else if (part.run !== runTag(run) || part.to !== self || !this.#parts.peers.has(part.from)) this.counters.foreign++;
     else if (!this.#record(part, arrivedNs)) this.counters.corrupt++;
     return true;
   }

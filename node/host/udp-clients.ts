@@ -6,7 +6,7 @@
 import { CLIENT, ClientChannel } from '../client-channel.ts';
 import type { Json } from '../contract.ts';
 import type { ReplicaConfig } from '../replica-config.ts';
-import { type Bytes, decodeFrame } from '../wire.ts';
+import { type Bytes, decodeFrame, runTag } from '../wire.ts';
 import { checkCommands, refusalOf } from './commands.ts';
 import type { NodeApi } from './http.ts';
 import type { Address } from './udp.ts';
@@ -43,7 +43,7 @@ export class UdpClients {
     const { config, bytes } = this.#ports;
     const part = decodeFrame(frame, bytes);
     if (typeof part === 'string') return part;
-    if (part.run !== config.run || part.to !== config.self) return 'foreign';
+    if (part.run !== runTag(config.run) || part.to !== config.self) return 'foreign';
     const client = this.#clientAt(from, part.life);
     const requests = client.channel.read(part, this.#ports.now());
     if (typeof requests === 'string') return requests;
