@@ -131,9 +131,15 @@ export function oneWayMs(profile: Profile, from: string, to: string): number {
   return profile.unit === 'one-way' ? there : (there + entry(profile, to, from)) / 4;
 }
 
-/** The link that the profile describes. `scale` multiplies its delay and jitter. */
-export function linkBetween(profile: Profile, from: string, to: string, scale: number): Link {
-  const delayMs = oneWayMs(profile, from, to) * scale;
+/** The link that the profile describes. `scale` multiplies its delay and jitter; `baseMs` replaces its delay. */
+export function linkBetween(
+  profile: Profile,
+  from: string,
+  to: string,
+  scale: number,
+  baseMs = oneWayMs(profile, from, to),
+): Link {
+  const delayMs = baseMs * scale;
   const rule = profile.link;
   if (rule === undefined || (rule.between === 'regions' && from === to)) return { ...PERFECT_LINK, delayMs };
   const { jitter, distribution, order } = rule;

@@ -89,7 +89,8 @@ export type Plan = {
   readonly links: LinkMatrix;
   /** How the links change over time without any fault. entries: what it was made of, in words. */
   readonly linkSchedule?: { readonly entries: readonly string[]; readonly tracks: readonly LinkTrack[] };
-  readonly network: { readonly profile: string; readonly source: string };
+  /** conditions: network.rtt, loss, jitter, bandwidth and clocks in words; absent: the experiment sets none. */
+  readonly network: { readonly profile: string; readonly source: string; readonly conditions?: string };
   readonly maxMessageBytes: number;
   readonly frameBytes: number;
   readonly fsyncMs: number | 'real';

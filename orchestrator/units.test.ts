@@ -100,7 +100,8 @@ describe('other quantities', () => {
   test('bit rates are in kbit', () => {
     expect(toldBy(bitrate, '10mbit')).toBe(10_000);
     expect(toldBy(bitrate, 10)).toBe('10 has no unit\nwrite 10mbit or 10kbit');
-    expect(toldBy(bitrate, '5Mbps')).toBe('"5Mbps" is not a bit rate\nwrite 5mbit');
+    expect(['5Mbps', '5Mbit/s', '625kB/s'].map((text) => toldBy(bitrate, text))).toEqual([5000, 5000, 5000]);
+    expect(toldBy(bitrate, '5mbits')).toBe('"5mbits" is not a bit rate\nwrite 5mbit');
     expect(toldBy(bitrate, '5MBps')).toContain('write it as a number with a unit');
     expect(toldBy(bitrate, '0kbit')).toBe('"0kbit" lets nothing through\nwrite a rate above 0kbit, or a loss of 100%');
   });

@@ -19,6 +19,8 @@ type Kind = {
   /** What a bare number probably meant, the likeliest first. */
   readonly usual: readonly string[];
   readonly signed?: boolean;
+  /** Further units, which messages do not list. */
+  readonly also?: { readonly [unit: string]: number };
   /** Beyond it nobody means it; as a text too. */
   readonly most?: { readonly value: number; readonly text: string };
 };
@@ -31,8 +33,23 @@ const OFFSET: Kind = { ...DURATION, noun: 'a time offset', usual: ['ms', 's'], s
 const PERCENT: Kind = { noun: 'a percentage', units: { '%': 1 }, usual: ['%'] };
 const PPM: Kind = { noun: 'a rate error', units: { ppm: 1 }, usual: ['ppm'], signed: true };
 const RATE: Kind = { noun: 'a rate', units: { '/s': 1, '/m': 1 / 60 }, usual: ['/s'] };
-const BITRATE: Kind = { noun: 'a bit rate', units: { kbit: 1, mbit: 1000, gbit: 1_000_000 }, usual: ['mbit', 'kbit'] };
-const BYTES: Kind = { noun: 'a size', units: { B: 1, kB: 1000, KiB: 1024, MiB: 1 << 20, GiB: 1 << 30 }, usual: ['B'] };
+const BITRATE: Kind = {
+  noun: 'a bit rate',
+  units: { kbit: 1, mbit: 1000, gbit: 1_000_000 },
+  usual: ['mbit', 'kbit'],
+  also: Object.fromEntries(
+    Object.entries({ k: 1, K: 1, M: 1000, G: 1_000_000 }).flatMap(([prefix, kbit]) => [
+      ...['bit', 'bit/s', 'bps'].map((unit) => [prefix + unit, kbit] as const),
+      [`${prefix}B/s`, 8 * kbit] as const,
+    ]),
+  ),
+};
+const BYTES: Kind = {
+  noun: 'a size',
+  units: { B: 1, kB: 1000, MB: 1e6, GB: 1e9, KiB: 1024, MiB: 1 << 20, GiB: 1 << 30 },
+  usual: ['B'],
+  also: { KB: 1000, TB: 1e12, TiB: 2 ** 40 },
+};
 
 /** Other spellings of units, which hints understand. What may mean another unit is not here: 10MBps are bytes. */
 const SPELLINGS: { readonly [unit: string]: readonly string[] } = {
@@ -104,6 +121,10 @@ function readings(kind: Kind, digits: string): readonly string[] {
   return [...kind.usual.map((unit) => digits + unit), ...asShare];
 }
 
+function factorOf({ units, also = {} }: Kind, unit: string): number | undefined {
+  return [units, also].find((some) => Object.hasOwn(some, unit))?.[unit];
+}
+
 function read(kind: Kind, input: unknown): Quantity<number> {
   const text = typeof input === 'number' ? String(input) : input;
   if (text === undefined) return { problem: `missing: ${kind.noun} belongs here`, remedy: examples(kind) };
@@ -119,7 +140,7 @@ function read(kind: Kind, input: unknown): Quantity<number> {
       remedy: `write ${readings(kind, digits).join(' or ')}`,
     };
   }
-  const factor = Object.hasOwn(kind.units, unit) ? kind.units[unit] : undefined;
+  const factor = factorOf(kind, unit);
   if (factor === undefined || gap !== '') {
     const meant = factor === undefined ? likelyUnit(kind, unit) : unit;
     return refused(kind, input, meant === null ? examples(kind) : `write ${digits}${meant}`);
@@ -158,9 +179,10 @@ export function readRate(input: unknown): Quantity<number> {
 /** A whole number of bytes. */
 export function readBytes(input: unknown): Quantity<number> {
   const result = read(BYTES, input);
-  return 'value' in result && !Number.isInteger(result.value)
-    ? refused(BYTES, input, 'write whole bytes, such as 1400B')
-    : result;
+  if (!('value' in result)) return result;
+  // 1.1 × 1e6 is not whole in floating point.
+  const value = Number(result.value.toPrecision(15));
+  return Number.isInteger(value) ? { value } : refused(BYTES, input, 'write whole bytes, such as 1400B');
 }
 
 /** With ±a each node draws a value from −a to a. A plain quantity is the same on every node. */
@@ -186,7 +208,8 @@ export function quantityOf(written: unknown): { readonly value: number; readonly
   const plusMinus = PLUS_MINUS.exec(written);
   const [, digits = '', , unit = ''] = NUMBER_AND_UNIT.exec(inOneUnit((plusMinus?.[1] ?? written).trim())) ?? [];
   if (digits === '') return null;
-  const units = unit === '' ? { '': 1 } : (KINDS.find((kind) => Object.hasOwn(kind.units, unit))?.units ?? {});
+  const kind = KINDS.find((each) => factorOf(each, unit) !== undefined);
+  const units: Kind['units'] = unit === '' ? { '': 1 } : { ...kind?.units, ...kind?.also };
   const counted = Object.keys(units).find((each) => units[each] === 1);
   return counted === undefined
     ? null

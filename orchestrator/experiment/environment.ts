@@ -7,6 +7,8 @@ import type { NodeId } from '../../node/contract.ts';
 import { didYouMean } from '../format/suggest.ts';
 import type { Plan } from '../kinds.ts';
 import { shareOut } from '../load/loop.ts';
+import { type Clock, clockSettingsOf } from './clocks.ts';
+import { profileWithRtt } from './conditions.ts';
 import { fail } from './document.ts';
 import type { ExperimentDocument } from './document.ts';
 import type { Settings, Variant } from './experiment.ts';
@@ -32,6 +34,8 @@ export type Environment = {
     readonly address: string;
     readonly joining?: true;
   }[];
+  /** Of each node. */
+  readonly clocks: readonly Clock[];
   /** The node that the experiment names as the leader; null: none. */
   readonly leader: NodeId | null;
   readonly clients: Plan['load']['clients'];
@@ -136,7 +140,8 @@ function checkLimits({ limits }: Settings, document: ExperimentDocument): void {
 }
 
 export function environmentOf({ settings, document }: Variant, readFile: ReadFile): Environment {
-  const { profile, remarks } = networkOf(settings.network, document, readFile);
+  const { profile: named, remarks } = networkOf(settings.network, document, readFile);
+  const profile = profileWithRtt(named, settings, document);
   const nodes = nodesOf(settings, profile, document);
   const clients = clientsOf(settings, nodes, profile, document);
   const settleMs = settings.run.settle ?? settings.load.timeout;
@@ -181,6 +186,7 @@ export function environmentOf({ settings, document }: Variant, readFile: ReadFil
     profile,
     remarks: [...remarks, ...ofTraces],
     nodes,
+    clocks: clockSettingsOf(settings.clocks, nodes, document),
     clients,
     settleMs,
     leader: pinned(settings, nodes, document),

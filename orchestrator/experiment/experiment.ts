@@ -9,7 +9,9 @@ import { didYouMean } from '../format/suggest.ts';
 import type { Plan } from '../kinds.ts';
 import type { SystemSpec } from '../systems/spec.ts';
 import { isSystemPath, readSystem } from '../systems/system-file.ts';
-import { duration, readDuration, shown } from '../units.ts';
+import { duration, readBytes, readDuration, shown } from '../units.ts';
+import { checkClockKeys } from './clocks.ts';
+import { membersByRtt } from './conditions.ts';
 import { applyOverrides, ExperimentDocument, fail, failWith, pathOf } from './document.ts';
 import type { Path } from './document.ts';
 import { thresholdOf } from './figure-values.ts';
@@ -23,7 +25,7 @@ import { EXPERIMENT_SHAPE, experimentSchema, LOAD_SHAPE, loadSchema, NAME, YIELD
 import type { ExperimentShape, LoadShape } from './schema.ts';
 import { searchOf } from './search.ts';
 import type { Search } from './search.ts';
-import { explain } from './sections.ts';
+import { parseWritten, unquoted } from './sections.ts';
 
 /** One protocol or system with its options, under the label that the experiment gives it. */
 export type Choice = {
@@ -132,26 +134,31 @@ function choiceOf(document: ExperimentDocument, entry: unknown, path: Path, { re
   const label = as ?? protocol;
   if (typeof label !== 'string' || !NAME.test(label))
     fail(document, [...path, 'as'], `${shown(label)} is not a label`, 'use up to 40 of a-z, 0-9 and -');
-  const inMs = (name: string) => system !== undefined || name.endsWith('Ms');
+  const defaults: unknown = system?.options ?? protocols.find(({ name }) => name === given)?.defaults;
   return {
     protocol,
     label,
-    options: durationsIn(options, inMs),
+    options: numbersIn(options, isMapping(defaults) ? defaults : {}, system !== undefined),
     path: at,
     ...(system === undefined ? {} : { system }),
   };
 }
 
-/** Such options take a duration too: electionTimeoutMs: [150ms, 300ms]. */
-function durationsIn(options: { readonly [name: string]: Json }, inMs: (name: string) => boolean): Json {
-  const convert = (value: Json): Json => {
-    if (Array.isArray(value)) return value.map(convert);
-    const result = typeof value === 'string' ? readDuration(value) : null;
-    return result !== null && 'value' in result ? result.value : value;
+type Options = { readonly [name: string]: Json };
+
+/** Numeric options take units and quotes too: electionTimeoutMs: [150ms, 300ms], batchBytes: 1MB, window: "8". */
+function numbersIn(options: Options, defaults: Options, ofSystem: boolean): Json {
+  const isNumeric = (initial: Json | undefined) =>
+    [initial].flat().some((each) => typeof each === 'number' || each === 'auto');
+  const convert = (name: string, value: Json): Json => {
+    if (Array.isArray(value)) return value.map((each: Json) => convert(name, each));
+    if (typeof value !== 'string') return value;
+    const read = name.endsWith('Bytes') ? readBytes : ofSystem || name.endsWith('Ms') ? readDuration : null;
+    const result = read?.(value);
+    if (result !== undefined && 'value' in result) return result.value;
+    return isNumeric(defaults[name]) || /(Ms|Bytes)$/.test(name) ? unquoted(value) : value;
   };
-  return Object.fromEntries(
-    Object.entries(options).map(([name, value]) => [name, inMs(name) ? convert(value) : value]),
-  );
+  return Object.fromEntries(Object.entries(options).map(([name, value]) => [name, convert(name, value)]));
 }
 
 function choicesOf(document: ExperimentDocument, entries: readonly unknown[], sources: Sources): readonly Choice[] {
@@ -178,7 +185,7 @@ function loadOf(
   const isOwn = (key: string) =>
     Object.hasOwn(LOAD_SHAPE, key) && !(YIELDING_LOAD_KEYS.includes(key) && taken.includes(key));
   const own = Object.fromEntries(Object.entries(given).filter(([key]) => isOwn(key)));
-  const load = loadSchema.safeParse(own, { error: (issue) => explain(issue) });
+  const load = parseWritten(loadSchema, own);
   if (!load.success) failWith(document, load.error, (path) => ['load', ...path]);
   const known = registry.workloads.map(({ name }) => name);
   const workload = registry.workloads.find(({ name }) => name === load.data.workload);
@@ -191,7 +198,7 @@ function loadOf(
     );
   const rest = Object.fromEntries(Object.entries(given).filter(([key]) => !isOwn(key)));
   const names = [...Object.keys(LOAD_SHAPE), ...keysOf(workload.params)];
-  const params = workload.params.safeParse(rest, { error: (issue) => explain(issue, names) });
+  const params = parseWritten(workload.params, rest, names);
   if (!params.success) failWith(document, params.error, (path) => ['load', ...path]);
   return { ...load.data, params: params.data as Json };
 }
@@ -228,14 +235,14 @@ function faultOf(
       );
     fail(document, [...path, likely], `unknown fault ${shown(likely)}`, didYouMean(likely, known), true);
   }
-  const place = placeSchema.safeParse(entry, { error: (issue) => explain(issue) });
+  const place = parseWritten(placeSchema, entry);
   if (!place.success) failWith(document, place.error, (inner) => [...path, ...inner]);
   const { name } = fault;
   const { [name]: value, ...rest } = Object.fromEntries(
     Object.entries(entry).filter(([key]) => !FAULT_KEYS.includes(key)),
   );
   const keys = [...FAULT_KEYS, name, ...keysOf(fault.params).filter((key) => key !== 'value')];
-  const params = fault.params.safeParse({ ...rest, value }, { error: (issue) => explain(issue, keys) });
+  const params = parseWritten(fault.params, { ...rest, value }, keys);
   if (!params.success)
     failWith(document, params.error, (inner) => [
       ...path,
@@ -244,19 +251,27 @@ function faultOf(
   return { name, atMs: place.data.at, fixed: place.data.phase === 'fixed', params: params.data };
 }
 
-function settingsOf(document: ExperimentDocument, sources: Sources): Settings {
-  const { registry } = sources;
+function shapeOf(document: ExperimentDocument): ExperimentShape {
   if (document.data === null || document.data === undefined) {
     fail(document, [], 'the file is empty', 'an experiment has at least a name and protocols');
   }
-  const parsed = experimentSchema.safeParse(document.data, { error: (issue) => explain(issue) });
+  checkClockKeys(document);
+  const parsed = parseWritten(experimentSchema, document.data);
   if (!parsed.success) failWith(document, parsed.error, (path) => path);
-  const { protocols, load, faults, expect, predicted, plots, sweep: _sweep, search: _search, ...rest } = parsed.data;
+  const { network, spares, nodes } = parsed.data;
+  const isCounted = isMapping(document.data) && document.data['nodes'] !== undefined;
+  return { ...parsed.data, nodes: isCounted ? nodes : (membersByRtt(network, spares) ?? nodes) };
+}
+
+function settingsOf(document: ExperimentDocument, sources: Sources): Settings {
+  const { registry } = sources;
+  const shape = shapeOf(document);
+  const { protocols, load, faults, expect, predicted, plots, sweep: _sweep, search: _search, ...rest } = shape;
   const choices = choicesOf(document, protocols, sources);
   return {
     ...rest,
     protocols: choices,
-    plots: plots === undefined ? undefined : plotsOf(document, plots, parsed.data),
+    plots: plots === undefined ? undefined : plotsOf(document, plots, shape),
     load: loadOf(document, load, registry),
     faults: faults.map((fault, index) => faultOf(document, fault, index, registry)),
     thresholds: Object.entries(expect).map(([metric, value]) => thresholdOf(document, metric, value)),
@@ -301,7 +316,7 @@ function sweepOf(document: ExperimentDocument): readonly (readonly [string, read
         document,
         ['sweep', name],
         'the network profile fixes the delays',
-        'sweep network.scale, which multiplies all of them',
+        'sweep network.rtt, or network.scale, which multiplies all of them',
         true,
       );
     }
@@ -371,7 +386,7 @@ export function experimentOf(document: ExperimentDocument, registry: Registry, r
   const sources = { registry, readFile };
   const { name } = settingsOf(document, sources);
   const variants = variantsOf(document, sources);
-  const { predicted } = experimentSchema.parse(document.data);
+  const { predicted } = shapeOf(document);
   checkConditions(
     document,
     variants.map((variant) => variant.document),
@@ -382,7 +397,7 @@ export function experimentOf(document: ExperimentDocument, registry: Registry, r
 
 /** The document has been checked before. */
 function searchIn(document: ExperimentDocument): Search | null {
-  const { search, sweep, expect } = experimentSchema.parse(document.data);
+  const { search, sweep, expect } = shapeOf(document);
   if (search === undefined) return null;
   if (Object.keys(sweep).length > 0)
     fail(document, ['sweep'], 'a search chooses the values itself', 'leave the sweep or the search out', true);

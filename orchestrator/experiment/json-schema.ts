@@ -11,7 +11,7 @@ import { bitrate, bytes, duration, offset, offsetRange, percent, positiveDuratio
 import { sizesSchema } from '../workloads/values.ts';
 import { ELECTED } from './first-leader.ts';
 import { VIOLATIONS } from './predictions.ts';
-import { experimentSchema, loadSchema } from './schema.ts';
+import { experimentSchema, loadSchema, REPEAT_BY_RUNNER } from './schema.ts';
 
 export type JsonSchema = { readonly [key: string]: Json | undefined };
 type Quantity = { readonly type: 'string'; readonly pattern: string; readonly description: string };
@@ -53,12 +53,12 @@ quantities.add(ppmRange, {
 });
 quantities.add(bitrate, {
   type: 'string',
-  pattern: `^${NUMBER}(kbit|mbit|gbit)$`,
+  pattern: `^${NUMBER}([kmg]bit|[kKMG](bit|bit/s|bps|B/s))$`,
   description: 'a bit rate, such as 10mbit',
 });
 quantities.add(bytes, {
   type: 'string',
-  pattern: `^${NUMBER}(B|kB|KiB|MiB|GiB)$`,
+  pattern: `^${NUMBER}(B|[kKMGT]B|[KMGT]iB)$`,
   description: 'a size, such as 1400B',
 });
 
@@ -73,17 +73,25 @@ const KEYS: { readonly [path: string]: string } = {
   spares:
     'nodes that wait to join, a count or a list of regions: they get the next names, and only a fault (add-node, ' +
     'replace-node, start) starts them',
+  failureDetection:
+    'how long a node waits for a silent leader, the same for all protocols and systems; absent: each has its own default',
   network: 'the links between the nodes',
   'network.wan':
     'a network profile (lab wan shows them), or a file with a matrix of your own: ./my-matrix.csv or .json, ' +
     'relative to the experiment file',
   'network.regions': 'these of its regions alone, in this order: a count of nodes takes the first ones',
   'network.scale': 'multiplies all delays, and the jitter of a profile',
+  'network.rtt':
+    'round-trip time between nodes, in place of the delays of the profile: one value for all pairs, or one for each ' +
+    '(n1-n2, n1-n3, n2-n3, n1-n4, …); a bare number is in ms',
+  'network.loss': 'packet loss between nodes, in each direction',
+  'network.jitter': 'variation of the one-way delay between nodes; a bare number is in ms',
+  'network.bandwidth': 'of each link between nodes, in each direction',
   'network.links': 'changes of single links: "a -> b" one way, "a - b" both ways, * for all',
   'network.schedule': 'changes of links over time that are no faults: steps, ramps, recorded traces, periods',
   'network.frame': 'the largest datagram, header included',
   'network.message': 'the largest message of a protocol, split into frames',
-  clocks: 'what the clocks of the nodes read',
+  clocks: 'the clocks of all nodes; any other key names a node or a region: { n3: { drift: 200ppm } }',
   'clocks.offset': 'of the wall clock from true time at the start',
   'clocks.drift': 'of the oscillator',
   'clocks.ntp': 'the daemon that keeps the wall clocks right; null: none',
@@ -137,7 +145,7 @@ const KEYS: { readonly [path: string]: string } = {
   'run.warmup': 'before the measure window',
   'run.measure': 'the measure window',
   'run.settle': 'at most so long for what is still open; at least load.timeout',
-  'run.repeat': 'repetitions, each with a seed of its own',
+  'run.repeat': 'repetitions, each with a seed of its own; or by runner, such as { sim: 10 }, and the others run once',
   'run.seed': 'fixes all randomness',
   faults: 'what breaks, and when: { at: 20s, crash: leader, for: 5s }',
   expect: 'thresholds by figure: { commit.p99: below 5s }; a missed one ends with exit code 2',
@@ -385,6 +393,13 @@ export function experimentJsonSchema(registry: Registry): JsonSchema {
   network['wan'] = {
     default: 'lan',
     anyOf: [{ enum: PROFILES.map(({ name }) => name) }, { type: 'string', pattern: '/|\\.[A-Za-z]+$' }],
+  };
+  const delay: Part = { anyOf: [{ type: 'number', minimum: 0 }, { type: 'string' }] };
+  network['rtt'] = { anyOf: [delay, { type: 'array', minItems: 1, items: delay }] };
+  network['jitter'] = { ...delay };
+  propertiesOf(properties['run'] ?? {})['repeat'] = {
+    default: 1,
+    anyOf: [{ type: 'integer', minimum: 1, maximum: 1000 }, schemaOf(REPEAT_BY_RUNNER)],
   };
   Object.assign(network['regions'] ?? {}, { items: regionOf() });
   describeSchedule(propertiesOf(properties['network'] ?? {})['schedule'] ?? {});

@@ -1,6 +1,6 @@
-// Makes the links of a plan: first the delays of the network, then the single links of the experiment in the order of
-// the file. All delays are multiplied by network.scale. Links between clients and nodes only have a delay, because HTTP
-// runs over TCP. Links that do nothing are left out.
+// Makes the links of a plan: first the network profile, then the conditions (conditions.ts), then the single links of
+// the experiment in the order of the file. All delays are multiplied by network.scale. Links between clients and nodes
+// only have a delay, because HTTP runs over TCP. Links that do nothing are left out.
 
 import type { LinkMatrix } from '../../netem/link.ts';
 import { PERFECT_LINK } from '../../netem/link.ts';
@@ -8,6 +8,7 @@ import type { Link } from '../../netem/link.ts';
 import { linkBetween } from '../../netem/profiles.ts';
 import type { Profile } from '../../netem/profiles.ts';
 import { didYouMean } from '../format/suggest.ts';
+import { CONDITION_KEYS, conditionsOf, oneWayByRtt } from './conditions.ts';
 import { fail } from './document.ts';
 import type { ExperimentDocument, Path } from './document.ts';
 import type { ExperimentShape, LinkShape } from './schema.ts';
@@ -121,6 +122,27 @@ function doesNothing(link: Link): boolean {
   );
 }
 
+/** Refuses a condition that would silently have no effect. */
+function checkOverridden(
+  network: Network,
+  patterns: readonly Pattern[],
+  nodes: readonly Place[],
+  document: ExperimentDocument,
+): void {
+  for (const condition of Object.keys(CONDITION_KEYS) as (keyof typeof CONDITION_KEYS)[]) {
+    const key = CONDITION_KEYS[condition];
+    const setting = patterns.filter(({ link }) => link[key] !== undefined);
+    if (network[condition] === undefined || setting.length === 0) continue;
+    if (nodes.every((a) => nodes.every((b) => a === b || setting.some((pattern) => fits(pattern, a, b)))))
+      fail(
+        document,
+        ['network', condition],
+        `has no effect, because network.links sets the ${key} of every link`,
+        `remove ${key} from network.links`,
+      );
+  }
+}
+
 export function linksOf(
   profile: Profile,
   network: Network,
@@ -132,12 +154,21 @@ export function linksOf(
     key,
     link,
   }));
+  const nodes = places.filter(({ client }) => !client);
+  checkOverridden(network, patterns, nodes, document);
+  // Clients are where the first node of their region is.
+  const indexOf = (place: Place, other: Place) =>
+    place.client
+      ? nodes.findIndex(({ region }) => region === place.region && region !== other.region)
+      : nodes.indexOf(place);
+  const conditions = conditionsOf(network);
   const matrix: { [from: string]: { [to: string]: Link } } = {};
   for (const from of places) {
     const row: { [to: string]: Link } = {};
     for (const to of places) {
       if (!isLink(from, to)) continue;
-      let link = linkBetween(profile, from.region, to.region, network.scale);
+      const givenMs = oneWayByRtt(network, indexOf(from, to), indexOf(to, from));
+      let link = { ...linkBetween(profile, from.region, to.region, network.scale, givenMs), ...conditions };
       for (const pattern of patterns) {
         if (!fits(pattern, from, to)) continue;
         link = { ...link, ...valuesOf(pattern.link, network.scale) };

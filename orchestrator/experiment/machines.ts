@@ -5,6 +5,7 @@ import { type LinkMatrix, PERFECT_LINK } from '../../netem/link.ts';
 import { didYouMean } from '../format/suggest.ts';
 import type { Machines, Plan } from '../kinds.ts';
 import { isHighLoad, usesAutocannon } from '../load/generators.ts';
+import { conditionsOf } from './conditions.ts';
 import { fail } from './document.ts';
 import type { Environment } from './environment.ts';
 import type { Choice } from './experiment.ts';
@@ -70,7 +71,9 @@ export function onMachines(environment: Environment, machines: Machines | undefi
     ]),
   );
   const { links: changed, schedule } = settings.network;
-  const isAsked = profile.name !== 'lan' || Object.keys(changed).length + schedule.length > 0;
+  const isAsked =
+    profile.name !== 'lan' ||
+    Object.keys({ ...changed, ...conditionsOf(settings.network) }).length + schedule.length > 0;
   const ignored = isAsked
     ? [`--shaper none: the network ${profile.name} is not emulated, links are the real ones`]
     : [];

@@ -33,7 +33,7 @@ describe('a mistake is shown with its place, its value and the remedy', () => {
       'at most 100',
     ],
     ['a name without end', `name: ${'a'.repeat(1000)}`, `x.yaml:1:7: name: "${'a'.repeat(79)}…" is not a name`, '40'],
-    ['a count in quotes', `${BASE}nodes: "3"`, 'x.yaml:3:8: nodes: "3" is neither a count', 'write nodes: 3'],
+    ['a count in words', `${BASE}nodes: three`, 'x.yaml:3:8: nodes: "three" is neither a count', 'write nodes: 5'],
     [
       'old line ends and no-break spaces',
       'name:\u00A0a\rprotocols: [rfat]',

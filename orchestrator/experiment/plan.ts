@@ -13,7 +13,8 @@ import { usesAutocannon } from '../load/generators.ts';
 import type { Loop } from '../load/loop.ts';
 import { membersOf } from '../members.ts';
 import { isCarried } from '../systems/client-spec.ts';
-import { clocksOf } from './clocks.ts';
+import { clocksOf, isTrue, TRUE_CLOCK, wordsOfClocks } from './clocks.ts';
+import { wordsOfConditions } from './conditions.ts';
 import { fail } from './document.ts';
 import { environmentOf } from './environment.ts';
 import type { Environment } from './environment.ts';
@@ -55,6 +56,7 @@ const EPOCH_SPREAD_MS = 3_600_000;
 const DETAILED_RATE_PER_SECOND = 1000;
 const UNDELAYED =
   'links in user space delay only what clients send: members of a system meet no delay, no loss and no cut';
+const TRUE_TIME = 'clocks: not applied, because a third-party system reads the clock of the machine';
 const MAX_SESSIONS = 1_000_000;
 const MAX_PLANS = 10_000;
 
@@ -169,10 +171,19 @@ function isShapedFor(system: Choice['system'], { runner, shaper }: PlanRequest):
   );
 }
 
+function networkOf({ system }: Choice, environment: Environment, request: PlanRequest): Plan['network'] {
+  const { profile, settings, nodes } = environment;
+  const conditions = [
+    ...(isShapedFor(system, request) ? wordsOfConditions(settings.network, nodes) : []),
+    ...(system === undefined ? wordsOfClocks(settings.clocks) : []),
+  ].join('; ');
+  return { profile: profile.name, source: sourceOf(profile), ...(conditions === '' ? {} : { conditions }) };
+}
+
 function faultsOf(
   { label, system }: Choice,
   resolved: ResolvedOptions,
-  { settings, nodes, links, document }: Environment,
+  { settings, nodes, clocks, links, document }: Environment,
   { seed, request }: Run,
   { faults }: Registry,
 ): ReturnType<typeof scheduleOf> {
@@ -183,7 +194,7 @@ function faultsOf(
     warmupMs: settings.run.warmup,
     measureMs: settings.run.measure,
     openLoop: settings.load.rate !== null,
-    ntp: settings.clocks.ntp !== null,
+    ntp: clocks.some(({ ntp }) => ntp !== null),
     runner,
     supports,
     faults,
@@ -201,15 +212,15 @@ function planOf(
   experiment: Experiment,
 ): Plan {
   checkSystem(choice, environment, run.request, experiment);
-  const { settings, nodes, profile, links, linkSchedule, settleMs } = environment;
+  const { settings, nodes, links, linkSchedule, settleMs } = environment;
   const { repetition, seed, request } = run;
   const { runner, shaper, time } = request;
   const { schedule, warnings } = faultsOf(choice, resolved, environment, run, experiment.registry);
-  const clocks = clocksOf(environment, seed);
+  const { system } = choice;
+  const clocks = system === undefined ? clocksOf(environment, seed) : [];
   const peak = peakFactor(schedule);
   const load = loadOf(environment, peak);
   const simulated = runner === 'sim';
-  const { system } = choice;
   return {
     version: 1,
     ...namesOf(choice, run, experiment),
@@ -226,7 +237,7 @@ function planOf(
       id,
       address,
       region,
-      clock: clocks[index] ?? { offsetMs: 0, driftPpm: 0, ntp: null },
+      clock: clocks[index] ?? TRUE_CLOCK,
       ...(joining === true ? { joining } : {}),
     })),
     leader: resolved.leader,
@@ -235,7 +246,7 @@ function planOf(
     ...(resolved.restartable ? {} : { restartable: false }),
     links,
     ...(linkSchedule === undefined ? {} : { linkSchedule }),
-    network: { profile: profile.name, source: sourceOf(profile) },
+    network: networkOf(choice, environment, request),
     maxMessageBytes: settings.network.message,
     frameBytes: settings.network.frame,
     fsyncMs: simulated && settings.disk.fsync === 'real' ? SIMULATED_FSYNC_MS : settings.disk.fsync,
@@ -256,6 +267,7 @@ function planOf(
       ...environment.remarks,
       ...warningsOfLimits(settings, request),
       ...(isShapedFor(system, request) || shaper === UNSHAPED ? [] : [UNDELAYED]),
+      ...(system === undefined || environment.clocks.every(isTrue) ? [] : [TRUE_TIME]),
       ...warningsOfLoad(load, choice),
       ...resolved.warnings,
       ...warnings,
@@ -290,7 +302,8 @@ export function makePlansAsGiven(experiment: Experiment, request: PlanRequest): 
         return { choice, environment, loop, resolved: resolveOptions(choice, environment, experiment, drawn) };
       }),
     );
-    const repeat = request.repeat ?? settings.run.repeat;
+    const { repeat: asked } = settings.run;
+    const repeat = request.repeat ?? (typeof asked === 'number' ? asked : (asked[request.runner] ?? 1));
     if (plans.length + repeat * choices.length > MAX_PLANS)
       fail(document, ['run', 'repeat'], `more than ${MAX_PLANS} runs`, 'repeat less often, or sweep over less');
     for (let repetition = 1; repetition <= repeat; repetition++) {

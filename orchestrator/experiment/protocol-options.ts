@@ -1,7 +1,7 @@
 // Applies the own rules of a protocol to the options that the experiment gives. What the rules forbid is refused with
 // its place in the file.
 
-import type { Facts, Json, Leadership, NodeId, Problem } from '../../node/contract.ts';
+import type { AnySubject, Facts, Json, Leadership, NodeId, Problem } from '../../node/contract.ts';
 import {
   changesMembers,
   mergeOptions,
@@ -14,6 +14,7 @@ import { didYouMean } from '../format/suggest.ts';
 import { membersOf } from '../members.ts';
 import { shown } from '../units.ts';
 import type { Range } from '../units.ts';
+import type { Clock } from './clocks.ts';
 import { fail } from './document.ts';
 import type { ExperimentDocument } from './document.ts';
 import type { Environment } from './environment.ts';
@@ -26,31 +27,29 @@ import { linkFacts, loadFacts } from './sizing-facts.ts';
 /** How long a flush takes in the simulator when the experiment asks for a real disk. */
 export const SIMULATED_FSYNC_MS = 1;
 
-function clockErrorMs({ clocks, run }: Settings, settleMs: number): number {
+function clockErrorMs(clock: Clock, { run }: Settings, settleMs: number): number {
   const largest = ({ from, to }: Range) => Math.max(Math.abs(from), Math.abs(to));
-  const driftsForMs = clocks.ntp === null ? run.warmup + run.measure + settleMs : clocks.ntp.poll;
+  const driftsForMs = clock.ntp === null ? run.warmup + run.measure + settleMs : clock.ntp.poll;
   // Each poll has noise: three standard deviations of it are allowed for.
   return (
-    largest(clocks.offset) +
-    (largest(clocks.drift) / 1e6) * driftsForMs +
-    (clocks.ntp === null ? 0 : 3 * clocks.ntp.error)
+    largest(clock.offset) + (largest(clock.drift) / 1e6) * driftsForMs + (clock.ntp === null ? 0 : 3 * clock.ntp.error)
   );
 }
 
 /** What a protocol may know of a plan, for its options and its closed form. No leader is pinned. */
 function factsOf(environment: Environment, { registry }: Experiment): Facts {
-  const { settings, nodes, links, settleMs } = environment;
+  const { settings, nodes, clocks, links, settleMs } = environment;
   return {
     members: membersOf({ nodes }),
     regions: Object.fromEntries(nodes.map(({ id, region }) => [id, region])),
     leader: null,
     oneWayMs: oneWaysOf(links),
-    clockErrorMs: clockErrorMs(settings, settleMs),
+    clockErrorMs: Math.max(...clocks.map((clock) => clockErrorMs(clock, settings, settleMs))),
     fsyncMs: settings.disk.fsync === 'real' ? SIMULATED_FSYNC_MS : settings.disk.fsync,
     frameBytes: settings.network.frame,
     load: loadFacts(environment, registry),
     ...linkFacts(environment),
-    failureDetectionMs: null,
+    failureDetectionMs: settings.failureDetection ?? null,
   };
 }
 
@@ -67,6 +66,8 @@ export type ResolvedOptions = {
   readonly transfersLeadership: boolean;
   readonly learners: boolean;
   readonly readsDiffer: boolean;
+  /** The experiment sets failureDetection, and the options do not depend on it. */
+  readonly ignoresDetection: boolean;
   readonly warnings: readonly string[];
 };
 
@@ -92,6 +93,15 @@ function reporter(
       unknown,
     );
   };
+}
+
+/** Found by trial, so that it also holds for plug-ins, and for a timeout that the experiment sets by an option. */
+function ignoresDetection(subject: AnySubject, options: Json, facts: Facts): boolean {
+  const { failureDetectionMs: ms } = facts;
+  if (typeof ms !== 'number') return false;
+  const under = (failureDetectionMs: number) =>
+    JSON.stringify(subject.resolve?.(options, { ...facts, failureDetectionMs }).options);
+  return under(ms) === under(2 * ms);
 }
 
 /** drawn: the leader that the seed drew. A protocol that cannot begin with it has the same options as without. */
@@ -151,6 +161,7 @@ export function resolveOptions(
     transfersLeadership: transfersLeadership(protocol, options),
     learners: protocol.learners ?? false,
     readsDiffer: readsDiffer(protocol, options),
+    ignoresDetection: ignoresDetection(protocol, merged.options, facts),
     warnings,
   };
   if (drawn === null || initial !== 'stable' || leadership !== 'stable') return resolved;

@@ -13,11 +13,12 @@ import {
   readRate,
   shown,
 } from '../units.ts';
+import { CONDITIONS_SHAPE } from './conditions.ts';
 import { LINK_SHAPE, scheduleEntry } from './link-shapes.ts';
 import { phasesSchema } from './phases.ts';
 import { plotsSchema } from './plots.ts';
 import { searchSection } from './search.ts';
-import { section } from './sections.ts';
+import { parseWritten, section } from './sections.ts';
 
 /** Safe in paths, and short enough for the header of every frame. */
 export const NAME = /^[a-z0-9][a-z0-9-]{0,39}$/;
@@ -35,11 +36,10 @@ const nodesAs = (name: string, least: number) =>
       return z.NEVER;
     };
     const count = Array.isArray(input) ? input.length : input;
-    const meant = typeof input === 'string' && /^\d+$/.test(input) ? input : '5';
     if (typeof count !== 'number' || !Number.isInteger(count))
       return refuse(
         `${shown(input)} is neither a count nor a list of regions`,
-        `write ${name}: ${meant}, or ${name}: [us-east-1, eu-west-1]`,
+        `write ${name}: 5, or ${name}: [us-east-1, eu-west-1]`,
       );
     if (count < least)
       return refuse(
@@ -61,6 +61,7 @@ const network = section({
   regions: z.array(z.string()).min(1).max(64).optional(),
   /** Multiplies all delays. */
   scale: z.number().min(0).max(1000).default(1),
+  ...CONDITIONS_SHAPE,
   links: z.record(z.string(), section(LINK_SHAPE)).default({}),
   /** Planned changes of links over time, which are no faults. */
   schedule: z.array(scheduleEntry).max(1000).default([]),
@@ -71,20 +72,37 @@ const network = section({
 });
 
 const NO_RANGE = { from: 0, to: 0 };
-const clocks = section({
-  offset: offsetRange.default(NO_RANGE),
-  drift: ppmRange.default(NO_RANGE),
-  ntp: section({
-    daemon: z.enum(['ntpd', 'chrony']).default('ntpd'),
-    poll: positiveDuration.default(64_000),
-    error: duration.default(10),
-    /** The defaults of these depend on the daemon (clocks.ts). */
-    slew: ppm.optional(),
-    step: duration.optional(),
-    stepout: duration.optional(),
-  })
-    .nullable()
-    .default(null),
+const ntp = section({
+  daemon: z.enum(['ntpd', 'chrony']).default('ntpd'),
+  poll: positiveDuration.default(64_000),
+  error: duration.default(10),
+  /** The defaults of these depend on the daemon (clocks.ts). */
+  slew: ppm.optional(),
+  step: duration.optional(),
+  stepout: duration.optional(),
+}).nullable();
+/** Every other key names a node or a region. */
+const clocks = z
+  .object({ offset: offsetRange.default(NO_RANGE), drift: ppmRange.default(NO_RANGE), ntp: ntp.default(null) })
+  .catchall(section({ offset: offsetRange.optional(), drift: ppmRange.optional(), ntp: ntp.optional() }));
+
+const repetitions = z.int().min(1).max(1000);
+export const REPEAT_BY_RUNNER = section({
+  sim: repetitions.optional(),
+  local: repetitions.optional(),
+  netns: repetitions.optional(),
+  docker: repetitions.optional(),
+  attached: repetitions.optional(),
+});
+type RepeatByRunner = { readonly [runner: string]: number | undefined };
+/** One count for all runners, or one for each; a runner that is not named runs once. */
+const repeat = z.unknown().transform((input, context): number | RepeatByRunner => {
+  const isByRunner = typeof input === 'object' && input !== null;
+  const result = parseWritten<number | RepeatByRunner>(isByRunner ? REPEAT_BY_RUNNER : repetitions, input);
+  if (result.success) return result.data;
+  for (const { message, path } of result.error.issues)
+    context.issues.push({ code: 'custom', message, path: [...path], input });
+  return z.NEVER;
 });
 
 const fsync = z.unknown().transform((input, context): number | 'real' => {
@@ -165,6 +183,8 @@ export const EXPERIMENT_SHAPE = {
   /** Nodes that wait to join. They get the next names, and only a fault starts them. */
   spares: nodesAs('spares', 0).default(0),
   leader: z.string().nullable().default(null),
+  /** Absent: each protocol and system has its own default. */
+  failureDetection: duration.pipe(z.number().min(1).max(3_600_000)).optional(),
   network: network.prefault({}),
   clocks: clocks.prefault({}),
   disk: section({
@@ -208,7 +228,7 @@ export const EXPERIMENT_SHAPE = {
     warmup: duration.pipe(longest).default(3_000),
     measure: positiveDuration.pipe(longest).default(30_000),
     settle: duration.pipe(longest).optional(),
-    repeat: z.int().min(1).max(1000).default(1),
+    repeat: repeat.default(1),
     seed: z
       .union([z.string().min(1).max(100), z.int()], {
         error: (issue) => `${shown(issue.input)} is no seed\nwrite a text or a whole number`,

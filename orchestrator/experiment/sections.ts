@@ -46,6 +46,34 @@ export function explain(issue: z.core.$ZodRawIssue, known: readonly string[] = [
   }
 }
 
+const QUOTED_NUMBER = /^\s*[+-]?\d+(\.\d+)?\s*$/;
+
+/** '3' → 3. Anything else stays. */
+export function unquoted<T>(value: T): T | number {
+  return typeof value === 'string' && QUOTED_NUMBER.test(value) ? Number(value) : value;
+}
+
+function unquotedAt(data: unknown, [key, ...rest]: readonly PropertyKey[]): unknown {
+  if (key === undefined) return unquoted(data);
+  if (Array.isArray(data)) return data.map((item: unknown, index) => (index === key ? unquotedAt(item, rest) : item));
+  if (typeof data !== 'object' || data === null || !Object.hasOwn(data, key)) return data;
+  return { ...data, [key]: unquotedAt((data as { readonly [key: PropertyKey]: unknown })[key], rest) };
+}
+
+/**
+ * Parses what a user wrote. A number in quotes, as templates and generated files have them, counts as that number
+ * wherever the text is refused. known: as for `explain`.
+ */
+export function parseWritten<T>(
+  schema: z.ZodType<T>,
+  data: unknown,
+  known: readonly string[] = [],
+): z.ZodSafeParseResult<T> {
+  const parse = (input: unknown) => schema.safeParse(input, { error: (issue) => explain(issue, known) });
+  const first = parse(data);
+  return first.success ? first : parse(first.error.issues.reduce((input, { path }) => unquotedAt(input, path), data));
+}
+
 /** An object that refuses all other keys. */
 export function section<S extends z.ZodRawShape>(shape: S) {
   return z.strictObject(shape, {

@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import { type ExperimentDocument, fail, failWith } from '../experiment/document.ts';
 import { MAX_NODES, NAME } from '../experiment/schema.ts';
-import { explain, section } from '../experiment/sections.ts';
+import { parseWritten, section } from '../experiment/sections.ts';
 import { shown } from '../units.ts';
 import { clientSchema } from './client-spec.ts';
 import { filled, wordsOf } from './placeholders.ts';
@@ -79,7 +79,7 @@ export function isSystemFile({ data }: ExperimentDocument): boolean {
 
 /** folder: the absolute path of the one that the file is in. Throws a LabError that names the place in the file. */
 export function readSystem(document: ExperimentDocument, folder = ''): SystemSpec {
-  const parsed = SYSTEM_SCHEMA.safeParse(document.data, { error: (issue) => explain(issue) });
+  const parsed = parseWritten(SYSTEM_SCHEMA, document.data);
   if (!parsed.success) failWith(document, parsed.error, (path) => path);
   const { system: name, start = [], ...rest } = parsed.data;
   const spec = { ...rest, start };

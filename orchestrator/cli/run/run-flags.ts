@@ -22,6 +22,7 @@ const END = helpEnd(
     'lab run experiments/crash-leader.yaml --on sim,local',
     `lab run experiments/strict ${first}`,
     `lab run ${first} ${second} --wan aws-5 --fault crash:leader@10s,for=5s`,
+    `lab run ${first} ${second} --rtt 12,70,80 --loss 0.5% --drift n3=200ppm --duration 20s --repeat 10`,
     `lab run ${first} --set load.keys=2 --repeat 5 --json`,
   ],
   {
@@ -47,7 +48,18 @@ export const addRun: AddCommand = (program, { stop, exit }) => {
     )
     .optionsGroup('Experiment:')
     .option('--wan <network>', 'Network profile or matrix file (see lab wan)')
-    .option('--nodes <count>', 'Number of nodes')
+    .option(
+      '--rtt <ms,...>',
+      'Round-trip time of all pairs of nodes, or of each: n1-n2, n1-n3, n2-n3, n1-n4, n2-n4, n3-n4, …',
+    )
+    .option('--loss <percent>', 'Packet loss between nodes in each direction, such as 0.5%')
+    .option('--jitter <time>', 'Variation of the one-way delay between nodes, such as 2ms (uniform, ±)')
+    .option('--bandwidth <rate>', 'Bandwidth of each link between nodes in each direction, such as 100mbit')
+    .addOption(
+      repeatable('--drift <node=ppm>', 'Clock drift of a node or region, such as n3=200ppm, or ±40ppm for all'),
+    )
+    .option('--nodes <count>', 'Number of nodes (default: as many as --rtt has pairs for, or 5)')
+    .option('--duration <time>', 'Length of the measurement after the warm-up (default: 30s)')
     .option('--rate <rate>', 'Commands per second in total, such as 100/s, or max')
     .option(
       '--load <loop>',

@@ -135,7 +135,10 @@ function conditions(records: readonly RunRecord[]): string {
   };
   return [
     ...shared(({ nodes }) => `${nodes.length} nodes`),
-    ...shared(({ network }) => `network ${network.profile}`),
+    ...shared(
+      ({ network }) =>
+        `network ${network.profile}${network.conditions === undefined ? '' : ` (${network.conditions})`}`,
+    ),
     ...shared(({ load }) => load.workload),
     ...shared(({ load }) => (load.ratePerSecond === null ? 'closed loop' : `${load.ratePerSecond} commands/s`)),
     ...shared(({ measureMs }) => `${measureMs / 1000} s measured`),

@@ -48,7 +48,7 @@ const DELAY: Axis = {
   head: 'As the network grows',
   title: 'mean round trip between two nodes',
   unit: 'ms',
-  fields: ['network.scale', 'network.wan', 'network.regions'],
+  fields: ['network.scale', 'network.rtt', 'network.wan', 'network.regions'],
   of: meanRoundTripMs,
 };
 /** Axes along which the throughput grows until it is saturated. */
