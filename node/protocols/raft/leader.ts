@@ -82,7 +82,10 @@ export class Leader {
     this.transfer = transfer;
     this.succession = new Succession(timer.rangeMs, settings.preferredLeaders, env.now());
     this.servesReads = settings.reads !== 'log';
-    this.lease = settings.reads === 'lease' ? new Lease(env, log, settings.leaseMs, settings.clockErrorMs) : null;
+    this.lease =
+      settings.reads === 'lease'
+        ? new Lease(env, log, votes.currentTerm, settings.leaseMs, settings.clockErrorMs)
+        : null;
   }
 
   begin(): void {
@@ -280,6 +283,8 @@ export class Leader {
     if (this.lease?.needsRenewal === true) this.append(this.entry(null));
     this.transfer.tick(null);
     this.continueSuccession();
+    // The alarm for the end of the old lease does not ring in time if the wall clock was set back.
+    if (this.lease?.mayCommit() === true) this.commitByCounting();
     return true;
   }
 
@@ -328,7 +333,7 @@ export class Leader {
       id === env.self ? this.ownMatchIndex : this.followers.matchOf(id),
     );
     if (log.termAt(index) !== this.term || index <= log.commitIndex) return;
-    if (lease?.mayCommit === false) {
+    if (lease?.mayCommit() === false) {
       env.setAlarm('lease', lease.commitsFromMs);
       return;
     }
@@ -422,7 +427,7 @@ export class Leader {
     if (successor === null || successor === env.self || !log.configurations.isVoter(successor)) return;
     if (!succession.begin(successor, env.now())) return;
     // The successor need not wait for a lease that has ended, unless an earlier leader may still have one.
-    if (this.lease?.mayCommit !== true) return;
+    if (this.lease?.mayCommit() !== true) return;
     this.append(this.entry(null, { endsLease: true }));
     this.lease.endedAt = log.lastIndex;
   }

@@ -17,6 +17,7 @@ function logOf(entries: readonly LogEntry[], committed: number): DurableLog {
   let at: Position = { epoch: 0, slot: 0 };
   const env: Partial<RaftEnv> = {
     members: MEMBERS,
+    now: () => 0,
     wallClock: () => 0,
     commit: (_, position) => {
       at = position;
@@ -48,7 +49,7 @@ test('a new leader reads the keys of inherited entries as soon as those are comm
     [null, put].map((command) => ({ term: 1, command, writtenMs: 0 })),
     1,
   );
-  const lease = new Lease(log.env, log, 300, 0);
+  const lease = new Lease(log.env, log, 2, 300, 0);
   expect(lease.mayRead(get)).toBe(false);
   log.commitUpTo(2);
   expect(lease.mayRead(get)).toBe(true);
@@ -56,7 +57,17 @@ test('a new leader reads the keys of inherited entries as soon as those are comm
 
 test('a lease has ended two errors of the clock before its length has passed', () => {
   const log = logOf([{ term: 1, command: null, writtenMs: -280 }], 1);
-  expect([301, 300].map((lengthMs) => new Lease(log.env, log, lengthMs, 10).mayRead(get))).toEqual([true, false]);
+  expect([301, 300].map((lengthMs) => new Lease(log.env, log, 2, lengthMs, 10).mayRead(get))).toEqual([true, false]);
+});
+
+test.each([
+  { term: 2, committed: 1, waits: false },
+  { term: 3, committed: 1, waits: true },
+  { term: 3, committed: 2, waits: false },
+])('after the end of a lease at index 2 of term 1: %o', ({ term, committed, waits }) => {
+  const entry = { term: 1, command: null, writtenMs: 0 };
+  const log = logOf([entry, { ...entry, endsLease: true }], committed);
+  expect(new Lease(log.env, log, term, 300, 0).mayCommit()).toBe(!waits);
 });
 
 test('a snapshot remembers when its last entry was written, and that it ended a lease', () => {

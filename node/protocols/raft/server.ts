@@ -133,6 +133,7 @@ export class Server implements Machine<Json, DiskEntry> {
       if (this.electionTimer.hasPassed()) this.startElection();
     } else if (name === 'heartbeat' && role.name === 'leader') {
       if (!role.heartbeat()) this.becomeFollower(this.votes.currentTerm, null);
+      else this.stepDownIfRemoved(role);
     } else if (name === 'lease' && role.name === 'leader') {
       role.commitByCounting();
       this.stepDownIfRemoved(role);
