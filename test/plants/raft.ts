@@ -59,8 +59,8 @@ export const RAFT_PLANTS: readonly Plant[] = [
     beyondHunts:
       'needs a leader that CheckQuorum has ended, and another candidate of the same term that asks it for its ' +
       'vote afterwards',
-    from: 'if (term > votes.currentTerm) votes.save(term, votedFor);',
-    to: 'if (term > votes.currentTerm) votes.save(term, votedFor); else votes.votedFor = null;',
+    from: 'role.end(votedFor);',
+    to: 'role.end(votedFor); votes.votedFor = votedFor;',
   },
   {
     error: 'a server votes for a log that is behind',
@@ -191,8 +191,8 @@ export const RAFT_PLANTS: readonly Plant[] = [
     scenario: 'check-quorum',
     file: '/node/protocols/raft/server.ts',
     beyondHunts: 'no safety claim is violated: the leader commits nothing, and clients ask other nodes',
-    from: 'if (!role.heartbeat()) this.becomeFollower(this.votes.currentTerm, null);',
-    to: 'role.heartbeat();',
+    from: 'if (!role.heartbeat()) this.becomeFollower(null);',
+    to: 'if (!role.heartbeat()) return;',
   },
   {
     error: 'an election needs only a majority of the newest configuration',
@@ -285,7 +285,7 @@ export const RAFT_PLANTS: readonly Plant[] = [
     scenario: 'restart-in-change',
     file: '/node/protocols/raft/server.ts',
     beyondHunts: 'no safety claim is violated: it costs an election',
-    from: 'if (hearsLeader && !log.configurations.includes(from)) return;',
+    from: ' || this.isDisruptive(from, message)',
     to: '',
   },
   ...RAFT_FEATURE_PLANTS,

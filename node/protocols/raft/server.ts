@@ -30,6 +30,7 @@ import type {
   Confirmation,
   DiskEntry,
   FetchSnapshot,
+  Message,
   RaftEnv,
   ReadIndex,
   ReadIndexReply,
@@ -88,7 +89,8 @@ export class Server implements Machine<Json, DiskEntry> {
 
   message(from: NodeId, json: Json): void {
     const message = readMessage(json);
-    if (message === null) return;
+    if (message === null || this.isDisruptive(from, message)) return;
+    if (message.term > this.votes.currentTerm) this.enterTerm(from, message);
     switch (message.type) {
       case 'preVote':
       case 'requestVote':
@@ -109,6 +111,21 @@ export class Server implements Machine<Json, DiskEntry> {
       default:
         return this.toLeader(from, message);
     }
+  }
+
+  /** A removed server may not know that it was removed, and must not disturb the leader (dissertation §4.2.3). */
+  isDisruptive(from: NodeId, { type }: Message): boolean {
+    return type === 'requestVote' && this.hearsLeader && !this.log.configurations.includes(from);
+  }
+
+  /** A higher term makes every server a follower (§5.1). After this, no handler sees one, except in a pre-vote. */
+  enterTerm(from: NodeId, message: Message): void {
+    // These name a term that has not begun.
+    if (message.type === 'preVote' || (message.type === 'preVoteReply' && message.voteGranted)) return;
+    // The term and the vote share one write.
+    const votedFor = message.type === 'requestVote' && this.isUpToDate(message) ? from : null;
+    this.votes.save(message.term, votedFor);
+    this.becomeFollower(null, votedFor);
   }
 
   commands(batch: readonly Command[]): void {
@@ -132,7 +149,7 @@ export class Server implements Machine<Json, DiskEntry> {
     if (name === 'election' && role.name !== 'leader') {
       if (this.electionTimer.hasPassed()) this.startElection();
     } else if (name === 'heartbeat' && role.name === 'leader') {
-      if (!role.heartbeat()) this.becomeFollower(this.votes.currentTerm, null);
+      if (!role.heartbeat()) this.becomeFollower(null);
       else this.stepDownIfRemoved(role);
     } else if (name === 'lease' && role.name === 'leader') {
       role.commitByCounting();
@@ -175,7 +192,7 @@ export class Server implements Machine<Json, DiskEntry> {
 
   startElection(): void {
     const { env, votes, log } = this;
-    this.becomeFollower(votes.currentTerm, null);
+    this.becomeFollower(null);
     if (votes.recovery !== null || !log.configurations.mayCampaign(env.self, log.commitIndex))
       this.electionTimer.start();
     else if (this.settings.preVote) this.preVote();
@@ -219,26 +236,30 @@ export class Server implements Machine<Json, DiskEntry> {
     return { type, term, lastLogIndex: this.log.lastIndex, lastLogTerm: this.log.entries.lastTerm };
   }
 
+  get hearsLeader(): boolean {
+    return this.role.name === 'leader' || this.electionTimer.hearsLeader;
+  }
+
+  /** Whether the candidate's log deserves this server's vote. A server that has lost its disk cannot tell. */
+  isUpToDate({ lastLogIndex, lastLogTerm }: RequestVote): boolean {
+    const { lastIndex, lastTerm } = this.log.entries;
+    if (this.votes.recovery !== null) return false;
+    return lastLogTerm > lastTerm || (lastLogTerm === lastTerm && lastLogIndex >= lastIndex);
+  }
+
   requestVote(from: NodeId, request: RequestVote): void {
-    const { env, votes, log, role } = this;
-    const { type, term, lastLogIndex, lastLogTerm } = request;
-    const hearsLeader = role.name === 'leader' || this.electionTimer.hearsLeader;
-    const isUpToDate =
-      votes.recovery === null &&
-      (lastLogTerm > log.entries.lastTerm || (lastLogTerm === log.entries.lastTerm && lastLogIndex >= log.lastIndex));
+    const { env, votes, role, hearsLeader } = this;
+    const { type, term } = request;
+    const isUpToDate = this.isUpToDate(request);
     if (type === 'preVote') {
       const voteGranted = isUpToDate && term > votes.currentTerm && !hearsLeader;
       env.send(from, { type: 'preVoteReply', term: voteGranted ? term : votes.currentTerm, voteGranted });
       return;
     }
-    // A removed server may not know that it was removed, and must not disturb the leader (dissertation §4.2.3).
-    if (hearsLeader && !log.configurations.includes(from)) return;
     const isFree =
-      term > votes.currentTerm ||
-      (term === votes.currentTerm && role.leader === null && (votes.votedFor === null || votes.votedFor === from));
+      term === votes.currentTerm && role.leader === null && (votes.votedFor === null || votes.votedFor === from);
     const voteGranted = isUpToDate && isFree;
-    if (term > votes.currentTerm) this.becomeFollower(term, null, voteGranted ? from : null);
-    else if (voteGranted && votes.votedFor === null) votes.save(term, from);
+    if (voteGranted && votes.votedFor === null) votes.save(term, from);
     if (voteGranted) this.electionTimer.restart(false);
     env.send(from, { type: 'requestVoteReply', term: votes.currentTerm, voteGranted });
   }
@@ -248,8 +269,7 @@ export class Server implements Machine<Json, DiskEntry> {
     if (type === 'preVoteReply' && voteGranted) {
       if (role.name !== 'pre-candidate' || term !== votes.currentTerm + 1) return;
       if (role.count(from, log.configurations)) this.campaign(false);
-    } else if (term > votes.currentTerm) this.becomeFollower(term, null);
-    else if (voteGranted && role.name === 'candidate' && term === votes.currentTerm) {
+    } else if (voteGranted && role.name === 'candidate' && term === votes.currentTerm) {
       if (role.count(from, log.configurations)) this.becomeLeader(role.held);
     }
   }
@@ -265,9 +285,8 @@ export class Server implements Machine<Json, DiskEntry> {
   }
 
   /** A server that steps down within a term keeps its vote of that term, or it could vote twice. */
-  becomeFollower(term: number, leader: NodeId | null, votedFor: NodeId | null = null): Follower {
+  becomeFollower(leader: NodeId | null, votedFor: NodeId | null = null): Follower {
     const { env, votes, log, role } = this;
-    if (term > votes.currentTerm) votes.save(term, votedFor);
     const follower = new Follower(leader, env, votes, log, this.readNumbers);
     this.role = follower;
     role.end(votedFor);
@@ -280,9 +299,8 @@ export class Server implements Machine<Json, DiskEntry> {
   /** This server as a follower of the sender, or null if that leads no longer. */
   follow(from: NodeId, term: number): Follower | null {
     const { role, votes } = this;
-    if (term < votes.currentTerm || (term === votes.currentTerm && role.name === 'leader')) return null;
-    const isNew = term > votes.currentTerm || role.name !== 'follower' || role.leader !== from;
-    const follower = isNew ? this.becomeFollower(term, from) : role;
+    if (term < votes.currentTerm || role.name === 'leader') return null;
+    const follower = role.name === 'follower' && role.leader === from ? role : this.becomeFollower(from);
     this.campaignsAtOnce = false;
     this.electionTimer.restart();
     return follower;
@@ -353,7 +371,6 @@ export class Server implements Machine<Json, DiskEntry> {
   // To a leader
 
   toLeader(from: NodeId, message: Accepted | Refused | FetchSnapshot | Confirmation | ReadIndex): void {
-    if (message.term > this.votes.currentTerm) this.becomeFollower(message.term, null);
     const { role } = this;
     if (role.name !== 'leader' || message.term < this.votes.currentTerm) return;
     if (message.type === 'appendEntriesReply') role.appendEntriesReply(from, message);
@@ -364,6 +381,6 @@ export class Server implements Machine<Json, DiskEntry> {
   }
 
   stepDownIfRemoved(leader: Leader): void {
-    if (leader.isRemoved) this.becomeFollower(this.votes.currentTerm, null);
+    if (leader.isRemoved) this.becomeFollower(null);
   }
 }
