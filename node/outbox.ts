@@ -5,10 +5,11 @@ import { assert } from './assert.ts';
 import type { Json, NodeId } from './contract.ts';
 import { jsonBytes } from './json-bytes.ts';
 import { messageName } from './message-name.ts';
+import { parityCount } from './parity.ts';
 import type { LogSize, Ports } from './ports.ts';
 import { COMPACT_AFTER_BYTES } from './replica-config.ts';
 import type { ReplicaConfig } from './replica-config.ts';
-import { encodeFrames, parcelsOf } from './wire.ts';
+import { encodeFrames, parcelsOf, roomIn } from './wire.ts';
 import type { Kind } from './wire.ts';
 
 /** An encoded message. The driver's own messages are named by their kind. */
@@ -182,13 +183,16 @@ export class Outbox {
     const { run, self, life, frameBytes } = this.#config;
     const ports = this.#ports;
     const header = { run, from: self, to, life, kind };
+    const loss = this.#config.parity?.[self]?.[to];
+    const parity =
+      loss === undefined ? 0 : parityCount(Math.ceil(size / roomIn(header, frameBytes, ports.bytes)), loss);
     if (body === null)
-      for (const parcel of parcelsOf(header, this.#frame, json, size, frameBytes, ports.bytes)) {
+      for (const parcel of parcelsOf(header, this.#frame, json, size, frameBytes, ports.bytes, parity)) {
         this.#sent(to, parcel.length, name);
         ports.hand?.(to, parcel);
       }
     else
-      for (const frame of encodeFrames(header, this.#frame, body, frameBytes, ports.bytes)) {
+      for (const frame of encodeFrames(header, this.#frame, body, frameBytes, ports.bytes, parity)) {
         this.#sent(to, frame.length, name);
         ports.send(to, frame);
       }

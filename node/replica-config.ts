@@ -3,6 +3,7 @@
 import type { ClockSpec } from './clock.ts';
 import type { Json, NodeId } from './contract.ts';
 import type { DiskKept } from './disk-fault.ts';
+import type { Losses } from './parity.ts';
 
 export type ReplicaConfig = {
   readonly self: NodeId;
@@ -14,6 +15,8 @@ export type ReplicaConfig = {
   readonly maxMessageBytes: number;
   /** The size of the largest datagram, header included. */
   readonly frameBytes: number;
+  /** The losses that parity frames make up for. Other links get none. */
+  readonly parity?: Losses;
   readonly atFollower: 'forward' | 'redirect';
   readonly run: string;
   /** Counts the starts of this node, from 1. */

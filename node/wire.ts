@@ -1,6 +1,7 @@
 // The wire format between nodes. A datagram holds one frame: a binary header with a CRC-32, then a part of the JSON
 // body. A message larger than a frame is split into frames with consecutive numbers, and reassembled with bounded
-// memory and time per peer; if one frame is lost, so is the message. Corrupt and foreign frames never reach a protocol.
+// memory and time per peer. If one frame is lost, so is the message, unless parity frames follow it (parity.ts); their
+// part numbers count on from `parts`. Corrupt and foreign frames never reach a protocol.
 //
 //   0  magic 'CL'     2  version     3  kind      4  crc32 of the bytes from 8 on, xor kind
 //   8  life (u32)     12 frame (u32) 16 part (u16) 18 parts (u16)
@@ -15,6 +16,7 @@
 import { assert } from './assert.ts';
 import type { Json, NodeId } from './contract.ts';
 import { hash32 } from './kit/random.ts';
+import { groupsOf, mostParity, restore, writeParity } from './parity.ts';
 
 /** Text and checksum functions, which the host supplies because pure code may not use Node.js. */
 export interface Bytes {
@@ -116,44 +118,60 @@ export function roomIn(header: Header, frameBytes: number, { mac }: Bytes): numb
   return frameBytes - headerBytes(header) - (mac === undefined ? 0 : MAC_BYTES);
 }
 
-/** Encodes one message into frames of at most frameBytes, numbered from firstFrame. */
+/** Encodes one message into frames of at most frameBytes, numbered from firstFrame, and `parity` more. */
 export function encodeFrames(
   header: Header,
   firstFrame: number,
   body: Uint8Array,
   frameBytes: number,
   bytes: Bytes,
+  parity = 0,
 ): readonly Uint8Array[] {
+  const count = Math.max(1, Math.ceil(body.length / roomIn(header, frameBytes, bytes))) + parity;
+  const frames = [encodeFrame(header, firstFrame, 0, body, frameBytes, bytes)];
+  for (let part = 1; part < count; part++) frames.push(encodeFrame(header, firstFrame, part, body, frameBytes, bytes));
+  return frames;
+}
+
+/** Encodes one data or parity frame of a message. */
+export function encodeFrame(
+  header: Header,
+  firstFrame: number,
+  part: number,
+  body: Uint8Array,
+  frameBytes: number,
+  bytes: Bytes,
+): Uint8Array {
   const start = headerBytes(header);
   const { mac } = bytes;
-  const signed = mac === undefined ? 0 : MAC_BYTES;
   const room = roomIn(header, frameBytes, bytes);
   assert(room >= 64 && start < 800, () => `a frame of ${frameBytes} bytes has no room behind a header of ${start}`);
   const parts = Math.max(1, Math.ceil(body.length / room));
-  assert(parts <= 0xffff, 'a message has at most 65,535 parts');
-  const frames: Uint8Array[] = [];
+  assert(parts <= 0xffff && part <= 0xffff, 'a message has at most 65,535 parts');
   const kind = KINDS.indexOf(header.kind);
-  for (let part = 0; part < parts; part++) {
-    const chunk = parts === 1 ? body : body.subarray(part * room, (part + 1) * room);
-    const end = start + chunk.length;
-    const frame = newFrame(end + signed);
-    frame[0] = 0x43;
-    frame[1] = 0x4c;
-    frame[2] = mac === undefined ? VERSION.plain : VERSION.signed;
-    frame[3] = kind;
-    writeU32(frame, 8, header.life);
-    writeU32(frame, 12, firstFrame + part);
-    frame[16] = part >>> 8;
-    frame[17] = part;
-    frame[18] = parts >>> 8;
-    frame[19] = parts;
-    writeName(frame, writeName(frame, writeName(frame, FIXED_BYTES, runTag(header.run)), header.from), header.to);
-    frame.set(chunk, start);
-    writeU32(frame, 4, bytes.crc32(frame.subarray(8, end)) ^ kind);
-    if (mac !== undefined) frame.set(mac(frame.subarray(0, end)), end);
-    frames.push(frame);
-  }
-  return frames;
+  const end = start + chunkBytes(part, parts, body.length, room);
+  const frame = newFrame(end + (mac === undefined ? 0 : MAC_BYTES));
+  frame[0] = 0x43;
+  frame[1] = 0x4c;
+  frame[2] = mac === undefined ? VERSION.plain : VERSION.signed;
+  frame[3] = kind;
+  writeU32(frame, 8, header.life);
+  writeU32(frame, 12, firstFrame + part);
+  frame[16] = part >>> 8;
+  frame[17] = part;
+  frame[18] = parts >>> 8;
+  frame[19] = parts;
+  writeName(frame, writeName(frame, writeName(frame, FIXED_BYTES, runTag(header.run)), header.from), header.to);
+  if (part >= parts) writeParity(frame.subarray(start, end), part - parts, body);
+  else frame.set(parts === 1 ? body : body.subarray(part * room, (part + 1) * room), start);
+  writeU32(frame, 4, bytes.crc32(frame.subarray(8, end)) ^ kind);
+  if (mac !== undefined) frame.set(mac(frame.subarray(0, end)), end);
+  return frame;
+}
+
+/** Only the last data chunk is shorter than the room. */
+function chunkBytes(part: number, parts: number, size: number, room: number): number {
+  return part === parts - 1 ? size - part * room : room;
 }
 
 const EMPTY = new Uint8Array();
@@ -166,13 +184,14 @@ export function parcelsOf(
   size: number,
   frameBytes: number,
   bytes: Bytes,
+  parity = 0,
 ): readonly Parcel[] {
   const { run, from, to, life, kind } = header;
   const room = roomIn(header, frameBytes, bytes);
   const parts = Math.ceil(size / room);
   const parcels: Parcel[] = [];
-  for (let part = 0; part < parts; part++) {
-    const length = frameBytes - room + Math.min(room, size - part * room);
+  for (let part = 0; part < parts + parity; part++) {
+    const length = frameBytes - room + chunkBytes(part, parts, size, room);
     const frame = firstFrame + part;
     parcels.push({ run, from, to, kind, life, frame, part, parts, chunk: EMPTY, length, frameBytes, json });
   }
@@ -212,7 +231,7 @@ export function decodeFrame(datagram: Uint8Array, bytes: Bytes): Part | 'corrupt
   const start = toAt + 1 + to.length;
   const part = ((frame[16] ?? 0) << 8) | (frame[17] ?? 0);
   const parts = ((frame[18] ?? 0) << 8) | (frame[19] ?? 0);
-  if (start > frame.length || part >= parts) return 'corrupt';
+  if (start > frame.length || part >= parts + mostParity(parts)) return 'corrupt';
   return {
     run,
     from,
@@ -238,43 +257,71 @@ type Incomplete = {
   missing: number;
   bytes: number;
   readonly sinceMs: number;
+  /** By group: how many more chunks of either kind it needs, and its parity chunks by their numbers. */
+  readonly groups: readonly { needs: number; readonly parity: Map<number, Uint8Array> }[];
+  /** The length of its parity chunks, one of which may stand for a shorter last chunk. */
+  paddingBytes: number;
+  restored: boolean;
 };
 
+function incomplete(parts: number, sinceMs: number): Incomplete {
+  const count = groupsOf(parts);
+  const groups = Array.from({ length: count }, (_, group) => ({
+    needs: Math.ceil((parts - group) / count),
+    parity: new Map<number, Uint8Array>(),
+  }));
+  return {
+    chunks: Array.from({ length: parts }),
+    missing: parts,
+    bytes: 0,
+    sinceMs,
+    groups,
+    paddingBytes: 0,
+    restored: false,
+  };
+}
+
+/** How many complete messages are remembered, so that their spare frames do not displace incomplete ones. */
+const REMEMBERED = 256;
+
 /**
- * Reassembles the messages of one peer. At most maxMessages are incomplete at a time, each of up to maxMessageBytes and
- * no older than maxAgeMs.
+ * Reassembles the messages of one peer. At most maxMessages are incomplete at a time, each of up to maxMessageBytes (and
+ * the padding of one chunk) and no older than maxAgeMs.
  */
 export class Reassembler {
   readonly maxMessageBytes: number;
   readonly maxMessages = 16;
   readonly maxAgeMs = 10_000;
   begun = new Map<string, Incomplete>();
+  /** The latest complete messages, and whether parity restored a part of them. */
+  readonly #complete = new Map<string, boolean>();
 
   constructor(maxMessageBytes: number) {
     this.maxMessageBytes = maxMessageBytes;
   }
 
-  /** Returns the whole body when its last part arrives, null until then, and 'oversized' if the body is too large. */
+  /** Returns the whole body when enough parts have arrived, null until then, and 'oversized' if it is too large. */
   add(part: Part, nowMs: number): Uint8Array | null | 'oversized' {
     if (part.parts === 1) return part.chunk.length > this.maxMessageBytes ? 'oversized' : part.chunk;
     if ((part.parts - 1) * 64 > this.maxMessageBytes) return 'oversized';
     const key = `${part.life}:${part.kind}:${(part.frame - part.part) >>> 0}:${part.parts}`;
     let message = this.begun.get(key);
     if (message === undefined) {
+      const wasRestored = this.#complete.get(key);
+      if (wasRestored === true || (wasRestored === false && part.part >= part.parts)) return null;
       this.#makeRoom(nowMs);
-      message = { chunks: Array.from({ length: part.parts }), missing: part.parts, bytes: 0, sinceMs: nowMs };
+      message = incomplete(part.parts, nowMs);
       this.begun.set(key, message);
     }
-    if (message.chunks[part.part] !== undefined) return null;
-    message.chunks[part.part] = part.chunk.slice();
-    message.bytes += part.chunk.length;
-    message.missing--;
-    if (message.bytes > this.maxMessageBytes) {
+    store(message, part);
+    if (message.bytes - (message.missing > 0 ? message.paddingBytes : 0) > this.maxMessageBytes) {
       this.begun.delete(key);
       return 'oversized';
     }
     if (message.missing > 0) return null;
     this.begun.delete(key);
+    this.#complete.set(key, message.restored);
+    if (this.#complete.size > REMEMBERED) this.#complete.delete(this.#complete.keys().next().value as string);
     return joined(message);
   }
 
@@ -284,6 +331,25 @@ export class Reassembler {
       this.begun.delete(key);
     }
   }
+}
+
+function store(message: Incomplete, { part, parts, chunk }: Part): void {
+  const { chunks, groups } = message;
+  const isParity = part >= parts;
+  const number = isParity ? part - parts : part;
+  const group = groups[number % groups.length]!;
+  if (group.needs === 0 || (isParity ? group.parity.has(number) : chunks[part] !== undefined)) return;
+  // Not slice(), which for a Buffer does not copy.
+  const copy = chunk.length === 0 ? EMPTY : new Uint8Array(chunk);
+  if (isParity) {
+    group.parity.set(number, copy);
+    message.paddingBytes = copy.length;
+  } else chunks[part] = copy;
+  message.bytes += copy.length;
+  message.missing--;
+  if (--group.needs > 0 || group.parity.size === 0) return;
+  message.bytes -= restore(chunks, number % groups.length, group.parity);
+  message.restored = true;
 }
 
 function joined(message: Incomplete): Uint8Array {

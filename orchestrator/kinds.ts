@@ -17,6 +17,7 @@ import type {
   NodeId,
   Reconfigure,
 } from '../node/contract.ts';
+import type { Losses } from '../node/parity.ts';
 import type { NodeEvent, Reply } from '../node/ports.ts';
 import type { Detail } from '../node/replica-config.ts';
 import type { CpuCosts } from '../sim/processor.ts';
@@ -93,6 +94,8 @@ export type Plan = {
   readonly network: { readonly profile: string; readonly source: string; readonly conditions?: string };
   readonly maxMessageBytes: number;
   readonly frameBytes: number;
+  /** The losses that parity frames make up for; absent: no link has parity. */
+  readonly parity?: Losses;
   readonly fsyncMs: number | 'real';
   /** How far a log may grow before it is compacted (ReplicaConfig); absent: as far as is usual. */
   readonly compactAfterBytes?: number;

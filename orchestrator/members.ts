@@ -70,6 +70,7 @@ export function replicaConfigOf(plan: Plan, self: NodeId): Omit<ReplicaConfig, '
     options: plan.options,
     maxMessageBytes: plan.maxMessageBytes,
     frameBytes: plan.frameBytes,
+    ...(plan.parity === undefined ? {} : { parity: plan.parity }),
     atFollower: plan.load.atFollower,
     run: plan.id,
     ...(plan.compactAfterBytes === undefined ? {} : { compactAfterBytes: plan.compactAfterBytes }),

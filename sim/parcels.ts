@@ -2,7 +2,7 @@
 // corrupts them, and in a sample that keeps codec and arithmetic honest.
 
 import { assert } from '../node/assert.ts';
-import { type Bytes, encodeFrames, type Parcel } from '../node/wire.ts';
+import { type Bytes, encodeFrame, type Parcel } from '../node/wire.ts';
 
 /** A prime, so that the sample does not keep step with the number of nodes. */
 const SAMPLE_EVERY = 251;
@@ -10,13 +10,14 @@ const SAMPLE_EVERY = 251;
 export function bytesOf(frame: Uint8Array | Parcel, bytes: Bytes): Uint8Array {
   if (frame instanceof Uint8Array) return frame;
   const body = bytes.encode(JSON.stringify(frame.json));
-  const encoded = encodeFrames(frame, frame.frame - frame.part, body, frame.frameBytes, bytes)[frame.part];
-  assert(encoded?.length === frame.length, () => changed(frame));
+  const encoded = encodeFrame(frame, frame.frame - frame.part, frame.part, body, frame.frameBytes, bytes);
+  assert(encoded.length === frame.length, () => changed(frame));
   return encoded;
 }
 
+/** At most one frame of a message, because each encodes the whole message. */
 export function isSampled(frame: Uint8Array | Parcel): frame is Parcel {
-  return !(frame instanceof Uint8Array) && frame.frame % SAMPLE_EVERY === 0;
+  return !(frame instanceof Uint8Array) && frame.frame % SAMPLE_EVERY === 0 && frame.part < SAMPLE_EVERY;
 }
 
 /** Encodes a parcel as it leaves. The result gives what arrives, and asserts that nothing has changed meanwhile. */

@@ -44,6 +44,9 @@ const mapOf =
   (value) =>
     isFields(value) && Object.values(value).every(check);
 
+const isShare: Check = (value) => typeof value === 'number' && value >= 0 && value <= 1;
+const isLoss: Check = (value) => isFields(value) && isShare(value['share']) && isShare(value['repeat']);
+
 type Rule = readonly [path: string, check: Check, wanted: string];
 
 const RULES: readonly Rule[] = [
@@ -64,6 +67,11 @@ const RULES: readonly Rule[] = [
   ['seat.options', (value) => value !== undefined, "the protocol's options"],
   ['seat.maxMessageBytes', whole(256, 16 << 20), 'a whole number of bytes from 256 to 16 MiB'],
   ['seat.frameBytes', whole(256, 65_507), 'a whole number of bytes from 256 to 65,507'],
+  [
+    'seat.parity',
+    (value) => value === undefined || mapOf(mapOf(isLoss))(value),
+    'a {share, repeat}, each from 0 to 1, for each lossy link',
+  ],
   ['seat.atFollower', oneOf('forward', 'redirect'), "'forward' or 'redirect'"],
   ['seat.run', (value) => typeof value === 'string' && RUN.test(value), 'at most 200 printable ASCII characters'],
   ['seat.life', whole(1, 0xffff_ffff), 'a whole number from 1'],

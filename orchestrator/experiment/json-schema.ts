@@ -91,6 +91,8 @@ const KEYS: { readonly [path: string]: string } = {
   'network.schedule': 'changes of links over time that are no faults: steps, ramps, recorded traces, periods',
   'network.frame': 'the largest datagram, header included',
   'network.message': 'the largest message of a protocol, split into frames',
+  'network.parity':
+    'the loss for which messages of several frames get parity frames; 0%: none; absent: the planned loss of each link',
   clocks: 'the clocks of all nodes; any other key names a node or a region: { n3: { drift: 200ppm } }',
   'clocks.offset': 'of the wall clock from true time at the start',
   'clocks.drift': 'of the oscillator',

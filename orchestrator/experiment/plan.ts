@@ -22,6 +22,7 @@ import type { Choice, Experiment, Settings, Variant } from './experiment.ts';
 import { scheduleOf } from './fault-schedule.ts';
 import { drawLeader, ELECTED } from './first-leader.ts';
 import { machinesOf, onMachines } from './machines.ts';
+import { parityOf } from './parity.ts';
 import { windowsOf } from './phases.ts';
 import { predictionsFor } from './predictions.ts';
 import { resolveOptions, SIMULATED_FSYNC_MS } from './protocol-options.ts';
@@ -249,6 +250,7 @@ function planOf(
     network: networkOf(choice, environment, request),
     maxMessageBytes: settings.network.message,
     frameBytes: settings.network.frame,
+    ...(system === undefined ? parityOf(environment) : {}),
     fsyncMs: simulated && settings.disk.fsync === 'real' ? SIMULATED_FSYNC_MS : settings.disk.fsync,
     ...(settings.disk.compactAfter === undefined ? {} : { compactAfterBytes: settings.disk.compactAfter }),
     ...limitsOf(settings),

@@ -6,6 +6,7 @@ import {
   bytes,
   duration,
   offsetRange,
+  percent,
   positiveDuration,
   ppm,
   ppmRange,
@@ -69,6 +70,8 @@ const network = section({
   frame: bytes.pipe(z.number().min(576).max(9000)).default(1400),
   /** The largest message of a protocol, which may be split into several datagrams. */
   message: bytes.pipe(z.number().min(1000).max(1_000_000)).default(60_000),
+  /** The loss that parity frames make up for; absent: the planned loss of each link. */
+  parity: percent.optional(),
 });
 
 const NO_RANGE = { from: 0, to: 0 };
