@@ -285,8 +285,8 @@ function incomplete(parts: number, sinceMs: number): Incomplete {
 const REMEMBERED = 256;
 
 /**
- * Reassembles the messages of one peer. At most maxMessages are incomplete at a time, each of up to maxMessageBytes (and
- * the padding of one chunk) and no older than maxAgeMs.
+ * Reassembles the messages of one peer. At most maxMessages are incomplete at a time, each of up to maxMessageBytes
+ * (and the padding of one chunk) and no older than maxAgeMs.
  */
 export class Reassembler {
   readonly maxMessageBytes: number;
