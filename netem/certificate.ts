@@ -23,6 +23,8 @@ export type Breach = {
   readonly figure: string;
   readonly bars: 'run' | 'baseline';
   readonly text: string;
+  /** Probes came later than configured, or more were missing, which a busy host can cause. */
+  readonly late?: true;
 };
 export type CertificateRow = Pick<Probes, 'from' | 'to' | 'trip' | 'sent'> & {
   /** For a round trip, the sums of both directions. */

@@ -2,7 +2,17 @@
 // verified. Pure.
 
 import type { Breach, Certificate, CertificateRow, Probes } from './certificate.ts';
-import { FEWEST_EVENTS, FEWEST_SAMPLES, FIGURES, Findings, limitsOf, losesNothing, shown, within } from './findings.ts';
+import {
+  FEWEST_EVENTS,
+  FEWEST_SAMPLES,
+  FIGURES,
+  Findings,
+  lateIf,
+  limitsOf,
+  losesNothing,
+  shown,
+  within,
+} from './findings.ts';
 import type { Draft } from './findings.ts';
 import { PERFECT_LINK } from './link.ts';
 import type { Link, LinkMatrix } from './link.ts';
@@ -215,6 +225,7 @@ export class Certifier {
           text:
             `${there.from} ↔ ${there.to}: ${FIGURES[figure]} of both ways ${shown(asked + got)} ms, asked ` +
             `${shown(asked)} ms (${within(range)})`,
+          ...lateIf(got > range[1]),
         });
       }
     }
@@ -263,6 +274,7 @@ export class Certifier {
           text:
             `${from} → ${to}: while the run went its ${FIGURES[figure]} was ${shown(link.delayMs + got)} ms, asked ` +
             `${shown(link.delayMs)} ms (${within(range)}): the network changed`,
+          ...lateIf(got > range[1]),
         },
       ];
     });

@@ -41,7 +41,7 @@ export class Findings {
     this.unverified(`delay: ${why}`);
   }
 
-  breach(figure: string, bars: Breach['bars'], text: string): void {
+  breach(figure: string, bars: Breach['bars'], text: string, late = false): void {
     const { from, to, trip } = this.#draft;
     this.#draft.breaches.push({
       from,
@@ -49,6 +49,7 @@ export class Findings {
       figure,
       bars,
       text: `${from} ${trip === 'round' ? '↔' : '→'} ${to}: ${text}`,
+      ...lateIf(late),
     });
   }
 
@@ -65,6 +66,7 @@ export class Findings {
         bars === 'baseline'
           ? `${FIGURES[figure]} delay ${offBy(got)} the ${shown(delayMs)} asked`
           : `${FIGURES[figure]} delay ${shown(delayMs + got)} ms, asked ${shown(delayMs)} ms (${within(range)})`,
+        got > range[1],
       );
     }
   }
@@ -78,18 +80,20 @@ export class Findings {
         'jitter',
         'run',
         `delays spread by ${shown(sdMs)} ms (standard deviation), asked ${shown(share * jitterMs)} ms`,
+        sdMs > share * jitterMs,
       );
   }
 
   losses({ lost, expected, low, high }: Losses): void {
     const { sent } = this.#draft;
     if (expected === 0) {
-      if (lost > 0) this.breach('loss', 'run', `${lost} of ${sent} probes were lost, on a link without loss`);
+      if (lost > 0) this.breach('loss', 'run', `${lost} of ${sent} probes were lost, on a link without loss`, true);
     } else if (lost > high || (lost < low && expected >= FEWEST_EVENTS)) {
       this.breach(
         'loss',
         'run',
         `${lost} of ${sent} probes were lost, asked ${shown(expected)} (${low} … ${high} are within chance)`,
+        lost > high,
       );
     } else if (expected < FEWEST_EVENTS)
       this.unverified(`loss: of ${sent} probes only ${shown(expected)} are to be lost`);
@@ -107,6 +111,10 @@ export class Findings {
       );
     else if (expected < FEWEST_EVENTS) this.unverified(`${what}: of ${of} probes only ${shown(expected)} are to be`);
   }
+}
+
+export function lateIf(late: boolean): Pick<Breach, 'late'> {
+  return late ? { late } : {};
 }
 
 export function limitsOf(limits: Limits): readonly (readonly [keyof typeof FIGURES, readonly [number, number]])[] {

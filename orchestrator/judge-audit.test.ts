@@ -78,7 +78,7 @@ describe('the audit', () => {
           .at(5000 + index * 0.01)
           .invoke(`late${index}:1`, put('q', `${index}`), { intendedMs: 4997 })
           .ok(`late${index}:1`, 1);
-      return summaryOf(stream);
+      return summaryOf(stream, planWith({ shaper: 'userspace' }));
     };
     const lag = (late: number) => run(late).baseline.because.filter((reason) => reason.includes('ms late'));
     expect(lag(2)).toEqual([]);

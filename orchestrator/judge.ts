@@ -62,6 +62,7 @@ export function judge(plan: Plan, registry: JudgeRegistry, older = false): Judge
         partial,
         publishable: !partial && measured.invalid.length === 0 && !verdicts.some(isViolation),
         invalid: measured.invalid,
+        reasons: measured.reasons,
         baseline: baselineOf(partial, verdicts, noBaseline),
         metrics: measured.metrics,
         regions: measured.regions,

@@ -30,6 +30,7 @@ import type {
   MachineRow,
   Outage,
   PhaseRow,
+  Reason,
   RegionRow,
   RunLeader,
   SilentNode,
@@ -420,6 +421,8 @@ export type Summary = {
   readonly publishable: boolean;
   /** Why the run is invalid as a measurement; empty: it is valid. */
   readonly invalid: readonly string[];
+  /** The same and the milder ones as codes; the root cause is first. Absent: an older lab wrote the summary. */
+  readonly reasons?: readonly Reason[];
   /** Whether later runs may be compared with this one. `because` has all reasons of `invalid`, and milder ones. */
   readonly baseline: { readonly fit: boolean; readonly because: readonly string[] };
   /** By the names in docs/reference/metrics.md. */

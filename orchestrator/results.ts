@@ -18,6 +18,32 @@ export type Figure = {
   readonly uncertain?: boolean;
 };
 
+/** docs/results.md explains each code. 'other' occurs only for results that were stored without codes. */
+export type ReasonCode =
+  | 'machine-busy'
+  | 'network-mismatch'
+  | 'overload'
+  | 'node-overload'
+  | 'generator-overload'
+  | 'send-lag'
+  | 'no-requests'
+  | 'fault-missed'
+  | 'injected-late'
+  | 'phase-lock'
+  | 'below-optimum'
+  | 'requests-failed'
+  | 'other';
+
+/** Something that a reader of the metrics has to know about a run. */
+export type Reason = {
+  readonly code: ReasonCode;
+  /** invalid: the metrics do not count. noisy: they count, but are no baseline. warning: neither. */
+  readonly effect: 'invalid' | 'noisy' | 'warning';
+  readonly text: string;
+  /** The numbers and names that the text is made of. */
+  readonly data: { readonly [name: string]: number | string };
+};
+
 /** The figures of one client region. */
 export type RegionRow = { readonly region: string; readonly metrics: { readonly [name: string]: Figure } };
 

@@ -6,15 +6,16 @@
 // time. A node at its limit is a bottleneck only at a given rate; a closed loop is meant to bring nodes there.
 
 import type { NodeId } from '../../node/contract.ts';
-import type { Figure, LabEvent, Plan } from '../kinds.ts';
+import type { Figure, LabEvent, Plan, Reason } from '../kinds.ts';
 import type { Series } from '../spool/series.ts';
 import { measureWindow } from './commands.ts';
 import type { Outcome } from './commands.ts';
 import { Percentiles } from './percentiles.ts';
+import { isRealTime } from './validity.ts';
 
 type Report = { readonly loopDelayMs: number; readonly cpuPct: number };
-/** Of several reasons of one kind only the first is reported. */
-type Reason = { readonly kind: string; readonly text: string };
+/** What exceeds the wide limit of its kind is not reported for the narrow one too. */
+type Bottleneck = Omit<Reason, 'effect'> & { readonly kind: string };
 
 type Limits = {
   /** A command counts as late beyond this lag, or beyond this share of the median commit latency if that is more. */
@@ -96,50 +97,48 @@ export class Audit {
     };
   }
 
-  /**
-   * Why the run is invalid as a measurement, and why it cannot be a baseline. The latter include the former. busy:
-   * signs that the machine was too busy for a baseline.
-   */
-  reasons(audited: Audited): {
-    readonly invalid: readonly string[];
-    readonly noBaseline: readonly string[];
-    readonly busy: readonly string[];
-  } {
+  reasons(audited: Audited): readonly Reason[] {
     const invalid = this.#bottlenecks(audited, INVALID);
     const kinds = new Set(invalid.map(({ kind }) => kind));
-    const narrow = this.#bottlenecks(audited, NO_BASELINE).filter(({ kind }) => !kinds.has(kind));
-    const isLate = ({ kind }: Reason) => kind === 'lag' || kind.startsWith('loop');
-    const texts = (reasons: readonly Reason[]) => reasons.map(({ text }) => text);
-    return {
-      invalid: texts(invalid),
-      noBaseline: texts([...invalid, ...narrow.filter((reason) => !isLate(reason))]),
-      busy: texts(narrow.filter(isLate)),
-    };
+    const noisy = this.#bottlenecks(audited, NO_BASELINE).filter(({ kind }) => !kinds.has(kind));
+    return [
+      ...invalid.map(({ code, text, data }): Reason => ({ code, effect: 'invalid', text, data })),
+      ...noisy.map(({ code, text, data }): Reason => ({ code, effect: 'noisy', text, data })),
+    ];
   }
 
-  #bottlenecks(audited: Audited, limits: Limits): readonly Reason[] {
+  #bottlenecks(audited: Audited, limits: Limits): readonly Bottleneck[] {
     const reasons = this.#generator(audited, limits);
     return this.#plan.load.ratePerSecond === null || audited.windowMs <= 0
       ? reasons
       : [...reasons, ...this.#nodes(audited, limits)];
   }
 
-  #generator({ population, commitP50Ms, windowMs }: Audited, limits: Limits): readonly Reason[] {
-    const reasons: Reason[] = [];
+  #generator({ population, commitP50Ms, windowMs }: Audited, limits: Limits): readonly Bottleneck[] {
+    const reasons: Bottleneck[] = [];
     if (this.#capped > 0)
       reasons.push({
         kind: 'sessions',
+        code: 'overload',
+        data: { arrivals: this.#capped, maxSessions: this.#plan.load.maxSessions },
         text:
           `${this.#capped} arrivals found no free session (load.maxSessions ${this.#plan.load.maxSessions}): the ` +
           'cluster did not keep up with the rate',
       });
     if (windowMs > 0 && population.length === 0)
-      reasons.push({ kind: 'nothing', text: 'no command was sent in the measure window' });
+      reasons.push({
+        kind: 'nothing',
+        code: 'no-requests',
+        data: {},
+        text: 'no command was sent in the measure window',
+      });
     const lagLimitMs = Math.max(limits.lagMs, limits.lagShare * (commitP50Ms ?? 0));
     const late = population.filter(({ intendedMs, sentMs }) => sentMs - intendedMs > lagLimitMs).length;
     if (late > limits.lateShare * population.length)
       reasons.push({
         kind: 'lag',
+        code: isRealTime(this.#plan) ? 'machine-busy' : 'send-lag',
+        data: { late, requests: population.length, limitMs: lagLimitMs },
         text:
           `the load generator sent ${late} of ${population.length} commands more than ` +
           `${lagLimitMs.toFixed(0)} ms late`,
@@ -151,6 +150,8 @@ export class Audit {
     if (often(delayed))
       reasons.push({
         kind: 'loop',
+        code: 'machine-busy',
+        data: { lateSeconds: delayed, seconds, limitMs: loopLimitMs },
         text:
           `the load generator's event loop was more than ${loopLimitMs.toFixed(0)} ms late in ${delayed} of ` +
           `${seconds} seconds`,
@@ -159,6 +160,8 @@ export class Audit {
     if (often(busy))
       reasons.push({
         kind: 'cpu',
+        code: 'generator-overload',
+        data: { busySeconds: busy, seconds, limitPct: limits.busyPct },
         text:
           'the load generator used ' +
           `${limits === INVALID ? 'a whole core' : `more than ${limits.busyPct} % of a core`} in ${busy} of ` +
@@ -167,14 +170,16 @@ export class Audit {
     return reasons;
   }
 
-  #nodes({ nodesCpuMs, windowMs, commitP50Ms }: Audited, limits: Limits): readonly Reason[] {
-    const reasons: Reason[] = [];
+  #nodes({ nodesCpuMs, windowMs, commitP50Ms }: Audited, limits: Limits): readonly Bottleneck[] {
+    const reasons: Bottleneck[] = [];
     const loopLimitMs = Math.max(limits.loopMs, limits.lagShare * (commitP50Ms ?? 0));
     for (const [node, cpuMs] of nodesCpuMs) {
       const pct = (100 * cpuMs) / windowMs;
       if (pct > limits.busyPct)
         reasons.push({
           kind: `cpu ${node}`,
+          code: 'node-overload',
+          data: { node, cpuPct: pct },
           text: `${node} used ${pct.toFixed(0)} % of a core: the rate is more than it can do here`,
         });
     }
@@ -183,6 +188,8 @@ export class Audit {
       if (late > limits.secondsShare * delaysMs.length)
         reasons.push({
           kind: `loop ${node}`,
+          code: 'machine-busy',
+          data: { node, lateSeconds: late, seconds: delaysMs.length, limitMs: loopLimitMs },
           text:
             `${node}'s event loop was more than ${loopLimitMs.toFixed(0)} ms late in ${late} of ` +
             `${delaysMs.length} seconds`,

@@ -47,6 +47,8 @@ test('where steps were passed over on the way into the window, nothing counts', 
 test('a change that came too late bars the run as a baseline', () => {
   const late = after([500, 504.5], [4000, 4180, 3]);
   expect(figures(late)).toEqual([180, 3]);
-  expect(late.reasons()).toEqual(['the links changed up to 180 ms later than network.schedule says']);
+  expect(late.reasons()).toMatchObject([
+    { code: 'injected-late', text: 'the links changed up to 180 ms later than network.schedule says' },
+  ]);
   expect(after([500, 599]).reasons()).toEqual([]);
 });

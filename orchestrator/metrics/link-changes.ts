@@ -1,7 +1,7 @@
 // How network.schedule changed the links: how late changes were, how many were skipped, and in which part of the window
 // the links were those of its begin. A closed form describes a single network, so only that part counts for it.
 
-import type { Figure, LabEvent } from '../kinds.ts';
+import type { Figure, LabEvent, Reason } from '../kinds.ts';
 import { count, type Window } from './commands.ts';
 
 /** A change that is later than the interval of scheduled jitter is not where the plan has it. */
@@ -40,10 +40,10 @@ export class LinkChanges {
     };
   }
 
-  /** Why the run cannot be a baseline. */
-  reasons(): readonly string[] {
-    return (this.#lagMs ?? 0) > MAX_LAG_MS
-      ? [`the links changed up to ${Math.round(this.#lagMs ?? 0)} ms later than network.schedule says`]
-      : [];
+  reasons(): readonly Reason[] {
+    const lateMs = this.#lagMs ?? 0;
+    if (lateMs <= MAX_LAG_MS) return [];
+    const text = `the links changed up to ${Math.round(lateMs)} ms later than network.schedule says`;
+    return [{ code: 'injected-late', effect: 'noisy', text, data: { lateMs } }];
   }
 }

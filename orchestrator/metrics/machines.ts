@@ -1,7 +1,7 @@
 // What the machines of a run that was spread over several did, and what their clocks cannot resolve.
 
 import { formatMs } from '../format/figures.ts';
-import type { Figure, LabEvent, MachineRow, Plan } from '../kinds.ts';
+import type { Figure, LabEvent, MachineRow, Plan, Reason } from '../kinds.ts';
 import { measureWindow } from './commands.ts';
 
 type Event<Type> = Extract<LabEvent, { readonly type: Type }>;
@@ -71,10 +71,14 @@ export class Machines {
     );
   }
 
-  /** Why the run cannot be a baseline. */
-  reasons(): readonly string[] {
+  reasons(): readonly Reason[] {
     return [...this.#lateMs]
       .filter(([, lateMs]) => lateMs > MOST_LATE_MS)
-      .map(([name, lateMs]) => `a fault took effect ${formatMs(lateMs)} ms late on ${name}`);
+      .map(([name, lateMs]) => ({
+        code: 'injected-late',
+        effect: 'noisy',
+        text: `a fault took effect ${formatMs(lateMs)} ms late on ${name}`,
+        data: { machine: name, lateMs },
+      }));
   }
 }

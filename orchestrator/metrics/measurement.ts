@@ -3,15 +3,15 @@
 
 import type { Certificate } from '../../netem/certificate.ts';
 import type { AnySubject, Facts } from '../../node/contract.ts';
-import { busyReason } from '../format/doubts.ts';
-import type { AttributionSummary, Figure, LabEvent, Plan, SilentNode, Summary } from '../kinds.ts';
+import { failedRequests } from '../format/reasons.ts';
+import type { AttributionSummary, ExpectedRow, Figure, LabEvent, Plan, Reason, SilentNode, Summary } from '../kinds.ts';
 import type { Swap } from '../spool/spool.ts';
 import { Attribution } from './attribution/attribution.ts';
 import { Audit } from './audit.ts';
-import { expectedRows, optimumFigures } from './closed-form/expected-rows.ts';
+import { type ExpectedInput, expectedRows, optimumFigures } from './closed-form/expected-rows.ts';
 import { factsOf } from './closed-form/facts.ts';
 import { runLeaderOf } from './closed-form/leader-places.ts';
-import { steadyFigures } from './closed-form/steady-figures.ts';
+import { latencyIn, normalFigures, steadyFigures } from './closed-form/steady-figures.ts';
 import { tooQuickReason } from './closed-form/too-quick.ts';
 import { Commands, count, measureWindow } from './commands.ts';
 import type { Window } from './commands.ts';
@@ -23,7 +23,7 @@ import { Leaders } from './leaders.ts';
 import { LinkChanges } from './link-changes.ts';
 import { Machines } from './machines.ts';
 import { METRICS } from './names.ts';
-import { NetworkCertificate, certificateReasons } from './network-certificate.ts';
+import { lateLinks, NetworkCertificate, networkReasons } from './network-certificate.ts';
 import { idleFaults } from './outages/idle-faults.ts';
 import { Faults, outagesOf } from './outages/outages.ts';
 import { phaseLockReason } from './phase-lock.ts';
@@ -32,6 +32,7 @@ import { regionRows } from './regions.ts';
 import { Retries } from './retries.ts';
 import { Rounds } from './rounds.ts';
 import { SilentNodes } from './silent-nodes.ts';
+import { isRealTime, type Validity, validityOf } from './validity.ts';
 
 export class Measurement {
   readonly #plan: Plan;
@@ -149,12 +150,12 @@ export class Measurement {
 
   finish(partial: boolean): Pick<
     Summary,
-    'metrics' | 'regions' | 'phases' | 'expected' | 'leader' | 'outages' | 'certificate' | 'machines' | 'invalid'
-  > & {
-    readonly silentNodes: readonly SilentNode[];
-    readonly attribution: AttributionSummary | null;
-    readonly noBaseline: readonly string[];
-  } {
+    'metrics' | 'regions' | 'phases' | 'expected' | 'leader' | 'outages' | 'certificate' | 'machines'
+  > &
+    Validity & {
+      readonly silentNodes: readonly SilentNode[];
+      readonly attribution: AttributionSummary | null;
+    } {
     const plan = this.#plan;
     const window = this.#window(partial);
     const windowMs = window.toMs - window.fromMs;
@@ -174,6 +175,7 @@ export class Measurement {
     const rows = stable
       ? this.#crashes.beside(outages.rows, { plan, protocol: this.#protocol, facts, leaders: this.#leaders })
       : outages.rows;
+    const steadyState = steady;
     const commands = this.#commands.figures(windowMs / 1000);
     const audited = {
       population,
@@ -188,7 +190,7 @@ export class Measurement {
       ...this.#flushes.figures(),
       'outage.expected': expectedOutageFigure(rows),
       ...optimumFigures(expected, plan),
-      ...steadyFigures(compared, expected),
+      ...this.#latencyFigures(compared, expected, steadyState),
       ...this.#linkChanges.figures(),
       ...this.#audit.figures(audited),
       ...this.#retries.figures(),
@@ -196,6 +198,7 @@ export class Measurement {
       ...this.#orderFigures(facts, stable, window),
       'clockError.max': { value: this.#clockErrorMs, unit: 'ms', bound: '=' },
     };
+    const failed = failedRequests([{ metrics }]);
     const tooQuick = this.#older ? null : tooQuickReason(compared, expected, this.#flushes.quickMs());
     return {
       metrics: Object.fromEntries(
@@ -208,8 +211,25 @@ export class Measurement {
       silentNodes: this.#silentNodes.finish(this.#lastMs),
       attribution: this.#attributed(audited.commitP50Ms),
       ...(certificate === null ? {} : { certificate }),
-      ...this.#reasons(audited, certificate, tooQuick, steady, partial),
+      ...validityOf([
+        ...this.#reasons(audited, certificate, tooQuick, steady, partial),
+        ...(failed === null ? [] : [failed]),
+      ]),
     };
+  }
+
+  /** In most runs both windows are the same, and one pass over the commands serves both. */
+  #latencyFigures(
+    steady: ExpectedInput,
+    rows: readonly ExpectedRow[],
+    normal: Window,
+  ): { readonly [name: string]: Figure } {
+    const latency = latencyIn(steady, rows);
+    if (normal.fromMs === steady.steady.fromMs && normal.toMs === steady.steady.toMs)
+      return { ...steadyFigures(latency), ...normalFigures(steady, rows, latency) };
+    const input = { ...steady, steady: normal, leader: this.#leaders.throughout(normal) };
+    const ownRows = expectedRows(input);
+    return { ...steadyFigures(latency), ...normalFigures(input, ownRows, latencyIn(input, ownRows)) };
   }
 
   #attributed(commitP50Ms: number | null): AttributionSummary | null {
@@ -248,29 +268,26 @@ export class Measurement {
   #reasons(
     audited: Parameters<Audit['reasons']>[0],
     certificate: Certificate | null,
-    tooQuick: string | null,
+    tooQuick: Reason | null,
     steady: Window,
     partial: boolean,
-  ): { readonly invalid: readonly string[]; readonly noBaseline: readonly string[] } {
-    const { invalid, noBaseline, busy } = this.#audit.reasons(audited);
-    const network = certificateReasons(certificate);
-    const idle = partial ? [] : idleFaults(this.#plan, this.#faults.spans);
-    const impossible = tooQuick === null ? [] : [tooQuick];
+  ): readonly Reason[] {
+    const audit = this.#audit.reasons(audited);
+    const isSign = ({ code, effect }: Reason) => code === 'machine-busy' && effect === 'noisy';
+    const wasLate = audit.some(({ code }) => code === 'machine-busy');
     const before = audited.population.filter(({ intendedMs }) => intendedMs < steady.toMs);
     const tick = this.#protocol.tick?.(this.#plan.options) ?? null;
     const locked = tick === null ? null : phaseLockReason(before, tick, this.#plan.load.ratePerSecond === null);
-    return {
-      invalid: [...network.invalid, ...impossible, ...idle, ...invalid],
-      noBaseline: [
-        ...network.invalid,
-        ...impossible,
-        ...idle,
-        ...this.#linkChanges.reasons(),
-        ...this.#machines.reasons(),
-        ...noBaseline,
-        ...busyReason([...network.busy, ...busy]),
-        ...(locked === null ? [] : [locked]),
-      ],
-    };
+    return [
+      ...networkReasons(certificate, !isRealTime(this.#plan) ? 'never' : wasLate ? 'all' : 'delays'),
+      ...(tooQuick === null ? [] : [tooQuick]),
+      ...(partial ? [] : idleFaults(this.#plan, this.#faults.spans)),
+      ...this.#linkChanges.reasons(),
+      ...this.#machines.reasons(),
+      ...audit.filter((reason) => !isSign(reason)),
+      ...lateLinks(certificate),
+      ...audit.filter(isSign),
+      ...(locked === null ? [] : [locked]),
+    ];
   }
 }

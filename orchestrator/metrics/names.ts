@@ -29,6 +29,24 @@ export const METRICS: readonly MetricName[] = [
   },
   { name: 'writes.p50', unit: 'ms', meaning: 'the same for all other commands' },
   {
+    name: 'normal.p50',
+    unit: 'ms',
+    meaning:
+      'commit latency in normal operation, which lasts until the first harmful fault or change of the links: the ' +
+      'median of each client region, and of these the middle one, weighted by clients',
+  },
+  {
+    name: 'normal.p99',
+    unit: 'ms',
+    meaning: 'commit latency of these commands, all regions together: 99th percentile',
+  },
+  {
+    name: 'normal.optimum',
+    unit: 'ms',
+    meaning: 'the lowest normal.p50 that the protocol can reach with this leader on this network, without loss',
+  },
+  { name: 'normal.ratio', unit: '', meaning: 'normal.p50 / normal.optimum' },
+  {
     name: 'steady.p50',
     unit: 'ms',
     meaning:

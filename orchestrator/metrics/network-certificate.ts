@@ -3,7 +3,8 @@
 
 import type { Breach, Certificate } from '../../netem/certificate.ts';
 import { Certifier } from '../../netem/certifier.ts';
-import type { LabEvent, Plan, Summary } from '../kinds.ts';
+import { counted } from '../format/text.ts';
+import type { LabEvent, Plan, Reason, Summary } from '../kinds.ts';
 
 /** How many links are named; the others are only counted. */
 const MAX_REASONS = 5;
@@ -32,31 +33,51 @@ export class NetworkCertificate {
   }
 }
 
-export function certificateReasons(certificate: Certificate | null): {
-  readonly invalid: readonly string[];
-  /** Signs that the machine was too busy for a baseline. */
-  readonly busy: readonly string[];
-} {
-  const of = (bars: Breach['bars']) => certificate?.breaches.filter((breach) => breach.bars === bars) ?? [];
-  return {
-    invalid: reasons('the network is not as configured', of('run'), MAX_REASONS),
-    busy: reasons('links are late', of('baseline'), 1),
-  };
+/**
+ * What the machine can be blamed for. never: time is virtual. delays: a busy machine delays most probes, but hardly the
+ * quickest. all: the processes of the run were late too, which also explains a late minimum and missing probes.
+ */
+export type Blame = 'never' | 'delays' | 'all';
+
+/** A reason for each link that is not as configured. */
+export function networkReasons(certificate: Certificate | null, blame: Blame): readonly Reason[] {
+  const links = byLink(certificate, 'run');
+  const isExplained = ({ late, figure }: Breach) =>
+    late === true && (blame === 'all' || (blame === 'delays' && figure !== 'min' && figure !== 'loss'));
+  return links.slice(0, MAX_REASONS).map((breaches, index): Reason => {
+    const [{ from, to, figure, text }] = breaches;
+    const covered = index === MAX_REASONS - 1 ? links.slice(index) : [breaches];
+    const evidence = `${text}${andMore(covered.length - 1)}`;
+    const isBusy = covered.flat().every(isExplained);
+    return {
+      code: isBusy ? 'machine-busy' : 'network-mismatch',
+      effect: 'invalid',
+      text: `the network is not as configured: ${evidence}`,
+      data: { from, to, figure, links: covered.length, ...(isBusy ? { sign: `links are late: ${evidence}` } : {}) },
+    };
+  });
 }
 
-function reasons(what: string, breaches: readonly Breach[], most: number): readonly string[] {
-  // One breach stands for each link: its first one.
-  const links = [
-    ...new Map(breaches.toReversed().map((breach) => [`${breach.from} ${breach.to}`, breach])).values(),
-  ].toReversed();
-  const left = links.length - most;
-  return links
-    .slice(0, most)
-    .map(
-      ({ text }, index) =>
-        `${what}: ` +
-        `${text}${left > 0 && index === most - 1 ? `, and ${left} more ${left === 1 ? 'link' : 'links'}` : ''}`,
-    );
+/** One reason for all links that are as configured, but too late for a baseline. */
+export function lateLinks(certificate: Certificate | null): readonly Reason[] {
+  const links = byLink(certificate, 'baseline');
+  return links.slice(0, 1).map(([{ from, to, figure, text }]) => ({
+    code: 'machine-busy',
+    effect: 'noisy',
+    text: `links are late: ${text}${andMore(links.length - 1)}`,
+    data: { from, to, figure, links: links.length },
+  }));
+}
+
+/** Links are in the order of their last breaches. */
+function byLink(certificate: Certificate | null, bars: Breach['bars']): readonly (readonly [Breach, ...Breach[]])[] {
+  const breaches = certificate?.breaches.filter((breach) => breach.bars === bars) ?? [];
+  const links = Map.groupBy(breaches.toReversed(), ({ from, to }) => `${from} ${to}`);
+  return [...links.values()].map((own) => own.toReversed() as [Breach, ...Breach[]]).toReversed();
+}
+
+function andMore(links: number): string {
+  return links === 0 ? '' : `, and ${counted(links, 'more link')}`;
 }
 
 /**

@@ -67,11 +67,11 @@ describe('a load that keeps none', () => {
 });
 
 test('the reason names period, region, effect and remedy', () => {
-  expect(phaseLockReason(sends(constant(10, 40)), { name: 'round', periodMs: PERIOD_MS }, false)).toBe(
+  expect(phaseLockReason(sends(constant(10, 40)), { name: 'round', periodMs: PERIOD_MS }, false)?.text).toBe(
     'the load keeps step with the round of 1000 ms: the clients in here send at the same phase, 10 times in each ' +
       '(strength 1.00), which can move a mean latency by up to 50 ms; use load.arrivals: poisson',
   );
-  expect(phaseLockReason(sends(constant(1, 40)), { name: 'round', periodMs: PERIOD_MS }, true)).toContain(
+  expect(phaseLockReason(sends(constant(1, 40)), { name: 'round', periodMs: PERIOD_MS }, true)?.text).toContain(
     'a closed loop always does',
   );
   expect(phaseLockReason(sends(poisson(20, 30, 'x')), { name: 'round', periodMs: PERIOD_MS }, false)).toBeNull();

@@ -7,6 +7,7 @@
 // commands per period.
 
 import type { Tick } from '../../node/contract.ts';
+import type { Reason } from '../kinds.ts';
 import { distinct, type Series } from '../spool/series.ts';
 import type { Outcome } from './commands.ts';
 
@@ -75,16 +76,16 @@ export function phaseLockReason(
   sends: Series<Pick<Outcome, 'region' | 'intendedMs'>>,
   tick: Tick,
   closed: boolean,
-): string | null {
+): Reason | null {
   const lock = phaseLock(sends, tick.periodMs);
   if (lock === null) return null;
   const often = lock.harmonic === 1 ? 'once' : `${lock.harmonic} times`;
   const remedy = closed
     ? 'a closed loop always does: take latencies from an open one (load.rate)'
     : 'use load.arrivals: poisson';
-  return (
+  const text =
     `the load keeps step with the ${tick.name} of ${tick.periodMs} ms: the clients in ${lock.region} send at the ` +
     `same phase, ${often} in each (strength ${lock.strength.toFixed(2)}), ` +
-    `which can move a mean latency by up to ${lock.shiftMs.toFixed(0)} ms; ${remedy}`
-  );
+    `which can move a mean latency by up to ${lock.shiftMs.toFixed(0)} ms; ${remedy}`;
+  return { code: 'phase-lock', effect: 'noisy', text, data: lock };
 }

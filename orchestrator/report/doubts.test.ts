@@ -27,7 +27,11 @@ let free: readonly RunRecord[];
 
 beforeAll(async () => {
   locked = await reportRuns(CONSTANT, 1, {
-    summary: (summary) => ({ ...summary, baseline: { fit: false, because: [...summary.baseline.because, BUSY] } }),
+    summary: (summary) => ({
+      ...summary,
+      reasons: [...(summary.reasons ?? []), { code: 'node-overload', effect: 'noisy', text: BUSY, data: {} }],
+      baseline: { fit: false, because: [...summary.baseline.because, BUSY] },
+    }),
   });
   free = await reportRuns(CONSTANT.replace('constant', 'poisson'));
 });
@@ -76,16 +80,19 @@ test('no view tells of a load that comes when it likes', () => {
 
 test('a busy machine is one reason for each run, and one line for all of them', () => {
   expect(busyReason([])).toEqual([]);
-  const [because = ''] = busyReason(['links are late', 'n1 was late', 'n2 was late']);
+  const signs = ['links are late', 'n1 was late', 'n2 was late'].map(
+    (text) => ({ code: 'machine-busy', effect: 'noisy', text, data: {} }) as const,
+  );
+  const because = busyReason(signs)[0]?.text ?? '';
   expect(because).toBe('the machine was busy: links are late; 2 more signs');
-  const step = { run: 'stick', because: 'the load keeps step' };
-  const busy = ['raft', 'paxos', 'stick'].map((run) => ({ run, because }));
-  expect(toldOnce([...busy, step])).toEqual([{ run: 'raft and 2 more runs', because }, step]);
-  expect(toldOnce([{ run: 'raft', because }])).toEqual([{ run: 'raft', because }]);
+  const step = { run: 'stick', code: 'phase-lock', because: 'the load keeps step' } as const;
+  const busy = ['raft', 'paxos', 'stick'].map((run) => ({ run, code: 'machine-busy', because }) as const);
+  expect(toldOnce([...busy, step])).toEqual([{ ...busy[0], run: 'raft and 2 more runs' }, step]);
+  expect(toldOnce(busy.slice(0, 1))).toEqual(busy.slice(0, 1));
 });
 
-test('what makes a run invalid, and what its verdicts say, is not told twice', () => {
-  const [{ summary }] = free as [RunRecord];
+test('of a summary without codes, what makes it invalid and what its verdicts say is not told twice', () => {
+  const { reasons: _, ...summary } = (free[0] as RunRecord).summary;
   const because = ['net', BUSY, 'durability is violated', 'the run was interrupted'];
   const [verdict] = summary.verdicts;
   expect(

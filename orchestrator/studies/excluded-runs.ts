@@ -1,6 +1,7 @@
 // Which runs count. The figures of a run that violates a claim, is invalid as a measurement or was interrupted are left
 // out, and the run is named with the reason.
 
+import { invalidInWords } from '../format/reasons.ts';
 import { isViolation } from '../judge.ts';
 import type { Summary } from '../kinds.ts';
 
@@ -14,7 +15,9 @@ export function violatedClaims(runs: readonly Pick<Summary, 'verdicts'>[]): read
 export function exclusionOf(summary: Summary): string | null {
   const violated = violatedClaims([summary]);
   if (violated.length > 0) return `it violates ${violated.join(', ')}`;
-  if (summary.invalid.length > 0) return `it is invalid: ${summary.invalid[0] ?? ''}`;
+  // experiment.json stores this text, and that of a run without codes has its first reason.
+  const cause = summary.reasons === undefined ? summary.invalid[0] : invalidInWords(summary);
+  if (summary.invalid.length > 0) return `it is invalid: ${cause}`;
   return summary.partial ? 'it was interrupted' : null;
 }
 

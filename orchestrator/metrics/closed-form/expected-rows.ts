@@ -163,7 +163,10 @@ export function weightIn({ load: { clients, ratePerSecond } }: Plan, region: str
 }
 
 /** Weighted medians over the client regions. Without any samples there is no optimum to compare with. */
-export function optimumFigures(rows: readonly ExpectedRow[], plan: Plan): { readonly [name: string]: Figure } {
+export function optimumFigures(
+  rows: readonly ExpectedRow[],
+  plan: Plan,
+): Readonly<Record<'optimum.p50' | 'optimum.ratio' | 'optimum.ks', Figure>> {
   const samplesIn = (region: string) => rows.reduce((sum, row) => sum + (row.region === region ? row.samples : 0), 0);
   const weightOf = ({ region, samples, operation }: ExpectedRow) =>
     weightIn(plan, region, samples) *

@@ -4,11 +4,11 @@ import { expect, test } from 'vitest';
 import type { Expected } from '../../../node/contract.ts';
 import { planWith } from '../../../test/event-stream.ts';
 import { protocolWith } from '../../../test/judged.ts';
-import type { Plan } from '../../kinds.ts';
+import type { Figure, Plan } from '../../kinds.ts';
 import type { Outcome } from '../commands.ts';
 import { expectedRows, optimumFigures } from './expected-rows.ts';
 import { factsOf } from './facts.ts';
-import { steadyFigures } from './steady-figures.ts';
+import { latencyIn, normalFigures, steadyFigures } from './steady-figures.ts';
 
 /** A command every 10 ms from 1,000 to 10,990 ms, from the regions in turn. */
 function commands(regions: readonly string[], latencyMs: (intendedMs: number, region: string) => number): Outcome[] {
@@ -22,7 +22,7 @@ function commands(regions: readonly string[], latencyMs: (intendedMs: number, re
 
 const point = (ms: number): Expected => [{ weight: 1, fromMs: ms, toMs: ms }];
 
-function figuresOf(
+function metricsOf(
   population: readonly Outcome[],
   closedForm: (client: string) => Expected | null,
   untilMs = 11_000,
@@ -37,8 +37,18 @@ function figuresOf(
     steady: { fromMs: 1000, toMs: untilMs },
   };
   const rows = expectedRows(input);
-  const figures = { ...optimumFigures(rows, plan), ...steadyFigures(input, rows) };
+  const latency = latencyIn(input, rows);
+  const figures: { readonly [name: string]: Figure } = {
+    ...optimumFigures(rows, plan),
+    ...steadyFigures(latency),
+    ...normalFigures(input, rows, latency),
+  };
   const value = (name: string) => figures[name]?.value;
+  return { rows, value };
+}
+
+function figuresOf(...given: Parameters<typeof metricsOf>) {
+  const { rows, value } = metricsOf(...given);
   return {
     samples: rows.map(({ samples }) => samples),
     p50: value('steady.p50'),
@@ -88,4 +98,34 @@ test('the median and the optimum are of the same region, however many commands e
   const uneven = commands(['near', 'far', 'far'], latency);
   const found = figuresOf(uneven, (client) => point(client === 'near' ? 100 : 300), 11_000, plan);
   expect(found).toEqual({ samples: [334, 666], p50: 100, p99: 300, optimum: 100, ratio: 1 });
+});
+
+const THREE = ['a', 'b', 'c'];
+const inThreeRegions = planWith({ load: { clients: THREE.map((region) => ({ region, count: 1 })) } });
+const optimumOf = (region: string) => point(100 * (THREE.indexOf(region) + 1));
+
+test('normal.ratio is the quotient of normal.p50 and normal.optimum, where optimum.ratio is not', () => {
+  const slowInTheMiddle = commands(THREE, (_, region) => ({ a: 100, b: 280 })[region] ?? 300);
+  const { value } = metricsOf(slowInTheMiddle, optimumOf, 11_000, inThreeRegions);
+  expect(['normal.p50', 'normal.optimum', 'normal.ratio', 'optimum.ratio'].map(value)).toEqual([280, 200, 1.4, 1]);
+});
+
+test('a window that only the quickest region fits into gives no normal latency', () => {
+  const { value } = metricsOf(
+    commands(THREE, () => 100),
+    optimumOf,
+    1150,
+    inThreeRegions,
+  );
+  expect([value('steady.p50'), value('normal.p50'), value('normal.optimum')]).toEqual([100, undefined, undefined]);
+});
+
+test('a region that sent nothing is in neither the latency nor its optimum', () => {
+  const { value } = metricsOf(
+    commands(['a'], () => 100),
+    optimumOf,
+    11_000,
+    inThreeRegions,
+  );
+  expect(['normal.p50', 'normal.optimum', 'optimum.p50'].map(value)).toEqual([100, 100, 200]);
 });

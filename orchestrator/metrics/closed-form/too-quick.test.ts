@@ -5,7 +5,7 @@ import { PERFECT_LINK } from '../../../netem/link.ts';
 import type { Expected, ExpectedLoad, Facts } from '../../../node/contract.ts';
 import { planWith } from '../../../test/event-stream.ts';
 import { protocolWith } from '../../../test/judged.ts';
-import type { Plan } from '../../kinds.ts';
+import type { Plan, Reason } from '../../kinds.ts';
 import type { Outcome } from '../commands.ts';
 import { expectedRows } from './expected-rows.ts';
 import { factsOf } from './facts.ts';
@@ -30,10 +30,10 @@ const trips = ({ oneWayMs, fsyncMs }: Facts, { client, leader }: ExpectedLoad): 
   return [{ weight: 1, fromMs: total, toMs: total }];
 };
 
-function reasonOf(
+function codedReasonOf(
   population: readonly Outcome[],
   { plan = REAL, form = trips, quickFlushMs = 0, flushMs = 0 } = {},
-): string | null {
+): Reason | null {
   const input = {
     plan,
     protocol: protocolWith({ expected: (_options, facts, load) => form(facts, load) }),
@@ -45,6 +45,8 @@ function reasonOf(
   return tooQuickReason(input, expectedRows(input), quickFlushMs);
 }
 
+const reasonOf = (...given: Parameters<typeof codedReasonOf>) => codedReasonOf(...given)?.text ?? null;
+
 test('a median far below its closed form is named with both figures and the likely cause', () => {
   expect(reasonOf(commands(1000, () => 23.4))).toBe(
     'commits were quicker than is possible (here: 23 ms measured, at least 40 ms expected): the machine was busier ' +
@@ -55,13 +57,24 @@ test('a median far below its closed form is named with both figures and the like
 test('each of the four ways may be 1 ms quicker', () => {
   expect(reasonOf(commands(1000, () => 36))).toBeNull();
   expect(reasonOf(commands(1000, () => 35.9))).not.toBeNull();
-  // In the simulator only the closed form can be wrong.
-  expect(
-    reasonOf(
-      commands(1000, () => 20),
-      { plan: planWith() },
-    ),
-  ).toBeNull();
+});
+
+test('a simulated run well below its optimum gets a warning, and only real time blames the machine', () => {
+  const at = (ms: number, plan: Plan) =>
+    codedReasonOf(
+      commands(1000, () => ms),
+      { plan },
+    );
+  expect(at(20, REAL)).toMatchObject({ code: 'machine-busy', effect: 'invalid' });
+  expect(at(20, planWith())).toMatchObject({
+    code: 'below-optimum',
+    effect: 'warning',
+    data: { measuredMs: 20, optimumMs: 40 },
+  });
+  expect(at(37, planWith())).toBeNull();
+  const virtual = at(20, { ...REAL, time: 'virtual' });
+  expect(virtual).toMatchObject({ code: 'below-optimum', effect: 'invalid' });
+  expect(virtual?.text).not.toContain('machine');
 });
 
 test('jitter can make a link quicker', () => {

@@ -1,16 +1,26 @@
-// No commit is quicker than its closed form. Where the median of a client region is, by more than chance and the
-// precision of the network explain, one of the two was measured wrongly, and the run counts for nothing.
+// No commit is quicker than its optimum. Where the median of a client region is, by more than chance and the precision
+// of the network explain, one of the two is wrong. A real run is then invalid. In the simulator links are exact and the
+// latency is right, so the run gets a warning that its optimum does not describe it.
 //
-// The closed form is computed once more for a network on which every way is as quick as jitter and timers can make it.
-// Reads are left out, since a protocol may answer them without a commit. So are simulated runs: their links are exact,
-// and only the closed form can be wrong.
+// The optimum is computed once more for a network on which every way is as quick as jitter and timers can make it.
+// Reads are left out, since a protocol may answer them without a commit.
 
 import type { Facts } from '../../../node/contract.ts';
-import type { ExpectedRow, Plan } from '../../kinds.ts';
+import type { ExpectedRow, Plan, Reason } from '../../kinds.ts';
 import { latenciesOf } from '../commands.ts';
+import { isRealTime } from '../validity.ts';
 import { closedFormOf, comparedOutcomes, type ExpectedInput } from './expected-rows.ts';
 import { mixtureQuantile } from './mixture.ts';
 
+type Shortfall = {
+  readonly region: string;
+  readonly measuredMs: number;
+  readonly optimumMs: number;
+  readonly ratio: number;
+};
+
+/** In the simulator, a median below this share of the optimum is flagged. */
+const WELL_BELOW = 0.9;
 /** How far the timers of a real machine can be off, for each way. */
 const PRECISION_MS = 1;
 /** Allows for rounding in sums of times. */
@@ -19,18 +29,17 @@ const ROUNDING_MS = 1e-6;
 const leastShare = (samples: number) => Math.max(0, 0.5 - 2 / Math.sqrt(samples));
 
 /**
- * One line for the region that is the farthest below its closed form; null where none is. rows: made of the input.
+ * A reason for the region that is the farthest below its closed form; null where none is. rows: made of the input.
  * quickFlushMs: how long a quick flush of a real disk takes.
  */
 export function tooQuickReason(
   input: ExpectedInput,
   rows: readonly ExpectedRow[],
   quickFlushMs: number,
-): string | null {
+): Reason | null {
   const { plan } = input;
-  if (plan.shaper === 'sim') return null;
   const quickest = { ...input, facts: quickestFacts(input.facts, plan, quickFlushMs) };
-  let worst: { readonly ratio: number; readonly text: string } | null = null;
+  let worst: Shortfall | null = null;
   for (const row of rows) {
     if (row.operation === 'read') continue;
     const writes = latenciesOf(
@@ -44,13 +53,23 @@ export function tooQuickReason(
     const share = plan.load.arrivals === 'poisson' && plan.load.ratePerSecond !== null ? leastShare(writes.size) : 0;
     const ratio = value / row.expectedP50Ms;
     if (value >= mixtureQuantile(expected, share) - ROUNDING_MS || ratio >= (worst?.ratio ?? Infinity)) continue;
-    worst = { ratio, text: `${row.region}: ${shown(value)} ms measured, at least ${shown(row.expectedP50Ms)} ms` };
+    worst = { region: row.region, measuredMs: value, optimumMs: row.expectedP50Ms, ratio };
   }
-  if (worst === null) return null;
-  return (
-    `commits were quicker than is possible (${worst.text} expected): the machine was busier while the idle ` +
-    'network was measured than during the run; run it again alone'
-  );
+  return worst === null ? null : reasonFor(plan, worst);
+}
+
+function reasonFor(plan: Plan, data: Shortfall): Reason | null {
+  const [measured, optimum] = [shown(data.measuredMs), shown(data.optimumMs)];
+  if (plan.shaper === 'sim') {
+    const text =
+      `clients in ${data.region} commit in ${measured} ms, well below their optimum of ${optimum} ms, which therefore ` +
+      'does not describe this run: check whether retries send them to other nodes (load.retry)';
+    return data.ratio < WELL_BELOW ? { code: 'below-optimum', effect: 'warning', text, data } : null;
+  }
+  const what = `commits were quicker than is possible (${data.region}: ${measured} ms measured, at least ${optimum} ms expected)`;
+  if (!isRealTime(plan)) return { code: 'below-optimum', effect: 'invalid', text: what, data };
+  const text = `${what}: the machine was busier while the idle network was measured than during the run; run it again alone`;
+  return { code: 'machine-busy', effect: 'invalid', text, data: { ...data, sign: what } };
 }
 
 function quickestFacts(facts: Facts, { links, fsyncMs }: Plan, quickFlushMs: number): Facts {

@@ -24,7 +24,7 @@ function said(faults: readonly string[], struck: readonly (readonly string[] | n
   const spans = struck.flatMap((nodes, index) =>
     nodes === null ? [] : [{ name: 'any', index, nodes, beginMs: 0, endMs: Infinity }],
   );
-  return idleFaults(planned(faults), spans).map((line) => line.replace(/ at .* s:/, ':'));
+  return idleFaults(planned(faults), spans).map(({ text }) => text.replace(/ at .* s:/, ':'));
 }
 
 test.each([

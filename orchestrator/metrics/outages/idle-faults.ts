@@ -2,17 +2,17 @@
 // experiment asks for.
 
 import { selectorsOf } from '../../faults/targets.ts';
-import type { Plan, Selector } from '../../kinds.ts';
+import type { Plan, Reason, Selector } from '../../kinds.ts';
 import type { Span } from './gaps.ts';
 
 /** Selectors that may match no node of a running cluster. */
 const MAY_BE_NOBODY: readonly Selector[] = ['leader', 'any-follower', 'any', 'spare', 'learner'];
 
-/** A line for each fault that struck no node or never began, which happens to one that waits for a flush. */
-export function idleFaults(plan: Plan, spans: readonly Span[]): readonly string[] {
+/** A reason for each fault that struck no node or never began, which happens to one that waits for a flush. */
+export function idleFaults(plan: Plan, spans: readonly Span[]): readonly Reason[] {
   return plan.schedule
     .filter(({ fault }) => fault.phase === 'begin')
-    .flatMap(({ action, atMs, fault: { name, index } }) => {
+    .flatMap(({ action, atMs, fault: { name, index } }): readonly Reason[] => {
       const selector = selectorsOf(action).find((each) => MAY_BE_NOBODY.includes(each));
       const span = spans.find((each) => each.index === index);
       const isTransfer = action.type === 'transfer';
@@ -23,8 +23,7 @@ export function idleFaults(plan: Plan, spans: readonly Span[]): readonly string[
           : isTransfer
             ? 'nobody led, or the next leader led already or was down'
             : `none was ${JSON.stringify(selector)} then`;
-      return [
-        `${name} (fault ${index + 1}) struck no node at ${((atMs - plan.warmupMs) / 1_000).toFixed(1)} s: ${why}`,
-      ];
+      const text = `${name} (fault ${index + 1}) struck no node at ${((atMs - plan.warmupMs) / 1_000).toFixed(1)} s: ${why}`;
+      return [{ code: 'fault-missed', effect: 'invalid', text, data: { fault: name, index, atMs } }];
     });
 }

@@ -1,5 +1,6 @@
 // What is drawn, and what each kind of plot is given.
 
+import { reasonsOf } from '../../format/reasons.ts';
 import type { Summary } from '../../kinds.ts';
 import type { Outcome } from '../../metrics/commands.ts';
 
@@ -22,11 +23,10 @@ export type Drawing = {
   readonly widthPt: number;
 };
 
-/** Reasons of metrics/audit.ts that blame the cluster, and not the measurement. */
-const OF_OVERLOAD = /did not keep up with the rate|more than it can do here/;
-
-export function isInvalidByOverload({ invalid }: Summary): boolean {
-  return invalid.length > 0 && invalid.every((reason) => OF_OVERLOAD.test(reason));
+/** Whether the cluster is to blame, and not the measurement. */
+export function isInvalidByOverload(summary: Summary): boolean {
+  const reasons = reasonsOf(summary, 'invalid');
+  return reasons.length > 0 && reasons.every(({ code }) => code === 'overload' || code === 'node-overload');
 }
 
 /** Whether more than 5 % fewer commands were answered than offered, beyond those that are under way by chance. */

@@ -1,7 +1,7 @@
 // What `lab run --details` adds to its table: the optimum of each region, what each fault led to and what its outage
 // should have cost, where the time of a commit went, how exact the links were, and why a run cannot be a baseline.
 
-import { doubtsOf, toldOnce } from '../../format/doubts.ts';
+import { doubtsAbout, toldOnce } from '../../format/doubts.ts';
 import { formatMs, NOTHING } from '../../format/figures.ts';
 import { groupsOf, type Group, planOf } from '../../format/groups.ts';
 import { plainTable } from '../../format/plain-table.ts';
@@ -122,9 +122,7 @@ function networkLines({ label, runs }: Group): readonly string[] {
 }
 
 function baselineLines(groups: readonly Group[]): readonly string[] {
-  const doubts = groups.flatMap((group) =>
-    group.runs.flatMap((run) => doubtsOf(run).map((because) => ({ run: nameOf(group, run), because }))),
-  );
+  const doubts = groups.flatMap((group) => group.runs.flatMap((run) => doubtsAbout(run, nameOf(group, run))));
   return toldOnce(doubts).map(({ run, because }) => `baseline ${run} cannot become one: ${because}`);
 }
 

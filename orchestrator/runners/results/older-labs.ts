@@ -1,6 +1,8 @@
 // Compares a run of an older lab with what that lab could know. Figures that came later are left out of the summary
 // that is made again, and what is defined anew counts as recorded.
 
+import { isSeparateSign } from '../../format/legacy-reasons.ts';
+import { reasonsOf } from '../../format/reasons.ts';
 import type { Outage, Summary } from '../../kinds.ts';
 
 /** Whether a lab up to release 0.1.0 wrote this summary. */
@@ -8,11 +10,31 @@ export function isOlder({ silentNodes }: Summary): boolean {
   return silentNodes === undefined;
 }
 
-/** How labs began each sign of a busy machine, when smaller delays barred a baseline and each sign was a reason. */
-const SIGN = /^(the host is too busy|the load generator sent|[^ :]+'s event loop|the load generator's event loop)/;
+/** Release 0.1.0 had tighter limits for a baseline, and stored each sign of a busy machine as a reason of its own. */
+function hasSigns(recorded: Summary): boolean {
+  return recorded.reasons === undefined && reasonsOf(recorded, 'noisy').some(isSeparateSign);
+}
 
-function hasSigns({ baseline, invalid }: Summary): boolean {
-  return baseline.because.some((reason) => SIGN.test(reason) && !invalid.includes(reason));
+/**
+ * Leaves out what came with the codes. Before them, some reasons in virtual time blamed the machine: those texts count
+ * as recorded where the events give as many reasons.
+ */
+function withoutCodes({ reasons = [], ...made }: Summary, recorded: Summary): Summary {
+  const { certificate } = made;
+  const isReworded =
+    made.plan.time === 'virtual' &&
+    reasons.some(({ code }) => code === 'send-lag' || code === 'below-optimum') &&
+    made.invalid.length === recorded.invalid.length &&
+    made.baseline.because.length === recorded.baseline.because.length;
+  return {
+    ...made,
+    ...(isReworded
+      ? { invalid: recorded.invalid, baseline: { ...made.baseline, because: recorded.baseline.because } }
+      : {}),
+    ...(certificate === undefined
+      ? {}
+      : { certificate: { ...certificate, breaches: certificate.breaches.map(({ late: _, ...breach }) => breach) } }),
+  };
 }
 
 function withSigns(again: Summary, { baseline, certificate }: Summary): Summary {
@@ -28,7 +50,8 @@ function withSigns(again: Summary, { baseline, certificate }: Summary): Summary 
 /** made: from the events of the run. */
 export function asRecorded(made: Summary, recorded: Summary): Summary {
   const metrics = Object.fromEntries(Object.entries(made.metrics).filter(([name]) => name in recorded.metrics));
-  const again = { ...(hasSigns(recorded) ? withSigns(made, recorded) : made), metrics };
+  const coded = recorded.reasons === undefined ? withoutCodes(made, recorded) : made;
+  const again = { ...(hasSigns(recorded) ? withSigns(coded, recorded) : coded), metrics };
   if (!isOlder(recorded)) return again;
   const { silentNodes: _, leader, ...known } = again;
   return {

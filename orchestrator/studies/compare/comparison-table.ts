@@ -1,6 +1,6 @@
 // A comparison as plain text: for each pair a table of figures, what else differs, and which runs were left out.
 
-import { type Doubt, doubtsOf, toldOnce } from '../../format/doubts.ts';
+import { type Doubt, doubtsAbout, toldOnce } from '../../format/doubts.ts';
 import { formatFigure, formatMs, formatRange, NOTHING } from '../../format/figures.ts';
 import { plainTable } from '../../format/plain-table.ts';
 import { counted, wrapped } from '../../format/text.ts';
@@ -78,14 +78,10 @@ function tableOf(rows: readonly Row[]): string {
 /** Why compared runs cannot be baselines. */
 export function doubtsIn({ sides }: Pick<Comparison, 'sides'>): readonly Doubt[] {
   return sides.flatMap(({ name, entries }) =>
-    entries.flatMap(({ summary }) =>
-      doubtsOf(summary).map((because) => ({
-        run:
-          `${summary.plan.label} on ${summary.plan.runner}, run ` +
-          `${summary.plan.repetition}${sides.length > 1 ? `, in ${name}` : ''}`,
-        because,
-      })),
-    ),
+    entries.flatMap(({ summary }) => {
+      const { label, runner, repetition } = summary.plan;
+      return doubtsAbout(summary, `${label} on ${runner}, run ${repetition}${sides.length > 1 ? `, in ${name}` : ''}`);
+    }),
   );
 }
 

@@ -3,6 +3,7 @@
 import type { Threshold } from '../../experiment/figure-values.ts';
 import type { Search } from '../../experiment/search.ts';
 import { doubtsOf } from '../../format/doubts.ts';
+import { invalidInWords } from '../../format/reasons.ts';
 import { isViolation } from '../../judge.ts';
 import type { Figure, Summary } from '../../kinds.ts';
 import { missedThresholds } from '../../metrics/thresholds.ts';
@@ -34,8 +35,9 @@ function figureOf(metrics: Summary['metrics'], metric: string): Figure {
 }
 
 /** Why the targets count as missed in this run, whatever its figures are. */
-function wrongWith({ invalid, verdicts }: Summary): string | null {
-  const violated = verdicts.find(isViolation);
+function wrongWith(summary: Summary): string | null {
+  const violated = summary.verdicts.find(isViolation);
   if (violated !== undefined) return `${violated.check} is violated: ${violated.because}`;
-  return invalid[0] === undefined ? null : `the run is invalid: ${invalid[0]}`;
+  const cause = invalidInWords(summary);
+  return cause === null ? null : `the run is invalid: ${cause}`;
 }

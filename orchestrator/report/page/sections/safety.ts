@@ -2,7 +2,8 @@
 // them stands whatever else a reader of the figures has to know about a run.
 
 import type { Json } from '../../../../node/contract.ts';
-import { doubtsOf, toldOnce } from '../../../format/doubts.ts';
+import { doubtsAbout, toldOnce } from '../../../format/doubts.ts';
+import { invalidInWords, reasonsOf } from '../../../format/reasons.ts';
 import { isViolation } from '../../../judge.ts';
 import type { Summary, Verdict } from '../../../kinds.ts';
 import { formatNumber } from '../../charts/scale.ts';
@@ -68,7 +69,8 @@ export function remarks(groups: readonly RunGroup[]): Section | null {
     group.runs.flatMap(({ summary }, index) => {
       const name = titleOf(group, group.runs[index] ?? null);
       return [
-        ...summary.invalid.map((line) => `Invalid, ${name}: ${line}`),
+        ...reasonsOf(summary, 'warning').map(({ text }) => `${name}: ${text}`),
+        ...invalidLines(summary).map((line) => `Invalid, ${name}: ${line}`),
         ...summary.missed.map((line) => `Threshold missed, ${name}: ${line}`),
         ...(summary.notChecked === undefined ? [] : [`${group.label}: ${notCheckedInWords(summary.notChecked)}`]),
         ...silentNodes(summary).map((line) => `${name}: ${line}`),
@@ -77,12 +79,17 @@ export function remarks(groups: readonly RunGroup[]): Section | null {
       ];
     }),
   );
-  const doubts = groups.flatMap((group) =>
-    group.runs.flatMap((run) => doubtsOf(run.summary).map((because) => ({ run: titleOf(group, run), because }))),
-  );
+  const doubts = groups.flatMap((group) => group.runs.flatMap((run) => doubtsAbout(run.summary, titleOf(group, run))));
   lines.push(...toldOnce(doubts).map(({ run, because }) => `No baseline, ${run}: ${because}`));
   const list = html`<ul>${[...new Set(lines)].map((line) => html`<li>${line}</li>`)}</ul>`;
   return section({ title: 'What to know about these runs' }, lines.length === 0 ? null : list);
+}
+
+/** The root cause, and then the other reasons. */
+function invalidLines(summary: Summary): readonly string[] {
+  const cause = invalidInWords(summary);
+  const others = reasonsOf(summary, 'invalid').slice(1);
+  return cause === null ? [] : [cause, ...others.map(({ text }) => text)];
 }
 
 function silentNodes({ silentNodes: silent = [], plan }: Summary): readonly string[] {
