@@ -107,14 +107,33 @@ test.each([
   ).toBe(true);
 });
 
-test('YCSB C only reads, by zipf(0.99)', () => {
-  const reads = drawn(ycsb, { mix: 'C', keys: 50 }).map((op) => (op.type === 'get' ? placeOf(op) : -1));
-  expect(
-    fits(
-      reads,
-      byRank(50, (rank) => rank ** -0.99),
-    ),
-  ).toBe(true);
+test.each([{}, { keys: 1_000 }, { keys: { count: 1_000 } }, { mix: 'F' }])('YCSB with %j has its skew', (given) => {
+  const reads = drawn(ycsb, { mix: 'C', ...given }).filter(({ type }) => type === 'get');
+  const shares = [...Map.groupBy(reads, placeOf).values()].map(({ length }) => length / reads.length);
+  const hottest = (count: number) =>
+    shares
+      .toSorted((a, b) => b - a)
+      .slice(0, count)
+      .reduce((sum, each) => sum + each);
+  // The first of 10^10 items has 1 / 26.47 of the weight, the first ten 11.2 %, and the tail adds 0.1 % to each key.
+  expect(hottest(1)).toBeCloseTo(0.039, 2);
+  expect(hottest(10)).toBeGreaterThan(0.11);
+  expect(hottest(10)).toBeLessThan(0.14);
+  expect(shares.length).toBeGreaterThan(990);
+});
+
+test('YCSB C draws by zipf(0.99) where it is told to, and in a plan of an earlier version', () => {
+  const params = ycsb.params.parse({ mix: 'C', keys: { count: 50, distribution: 'zipf(0.99)' } });
+  for (const keys of [params.keys, 50]) {
+    const operations = ycsb.operations({ ...params, keys }, 1, randomStream('test', 1));
+    const reads = Array.from({ length: 50_000 }, () => placeOf(operations.next(null).value));
+    expect(
+      fits(
+        reads,
+        byRank(50, (rank) => rank ** -0.99),
+      ),
+    ).toBe(true);
+  }
 });
 
 test('YCSB D prefers what was inserted last', () => {
@@ -133,7 +152,7 @@ test('YCSB D prefers what was inserted last', () => {
 });
 
 test('YCSB E reads 1 to 100 neighbours in 95 % of its operations', () => {
-  const operations = drawn(ycsb, { mix: 'E', keys: { count: 1e9 } }, 1, 200_000);
+  const operations = drawn(ycsb, { mix: 'E', keys: { count: 1e9, distribution: 'uniform' } }, 1, 200_000);
   const reads = operations.filter(({ type }) => type === 'get').map(placeOf);
   const begins = reads.flatMap((place, at) => (place - 1 === reads[at - 1] ? [] : at));
   expect(

@@ -4,17 +4,19 @@
 import { z } from 'zod';
 import type { KeyOperation } from '../../node/contract.ts';
 import type { Workload } from '../kinds.ts';
-import { countOf, keysSchema, rankDraws, zipf } from './keys.ts';
+import { countOf, keysSchemaWith, rankDraws, YCSB, YCSB_ZIPF } from './keys.ts';
 import { registerModel } from './register-model.ts';
 import { sizesSchema, valueDraws } from './values.ts';
 
 const READS_PCT = { A: 50, B: 95, C: 100, D: 95, E: 95, F: 50 };
 const LONGEST_SCAN = 100;
-const POPULARITY = zipf(0.99);
 
 const params = z.strictObject({
   mix: z.enum(['A', 'B', 'C', 'D', 'E', 'F']).default('A'),
-  keys: keysSchema.default(1_000),
+  // A plan always names the distribution. A bare number is left in plans of earlier versions, and means zipf(0.99).
+  keys: keysSchemaWith(YCSB)
+    .overwrite((keys) => (typeof keys === 'number' ? { count: keys, distribution: YCSB } : keys))
+    .prefault(1_000),
   value: sizesSchema.prefault('1000B'),
 });
 type Params = z.output<typeof params>;
@@ -24,7 +26,9 @@ function* operations(
   client: number,
   random: () => number,
 ): Generator<KeyOperation, never> {
-  const rank = rankDraws(keys, random, POPULARITY);
+  const isYcsb = typeof keys !== 'number' && keys.distribution === YCSB;
+  // D reads the latest records, by an unscrambled Zipfian.
+  const rank = rankDraws(isYcsb && mix === 'D' ? keys.count : keys, random, YCSB_ZIPF);
   const valueOf = valueDraws(value, random);
   const common = countOf(keys);
   /** The records that this session knows, oldest first: the common ones, then those that it has inserted. */
@@ -32,7 +36,8 @@ function* operations(
   const keyAt = (place: number) => (place <= common ? `k${place}` : `c${client}-k${place}`);
   for (let count = 1; ; count++) {
     if (random() * 100 < READS_PCT[mix]) {
-      const first = mix === 'D' ? records + 1 - rank(records) : rank(records);
+      // Hashing into a number of records that grows would move the popular keys with every insert.
+      const first = mix === 'D' ? records + 1 - rank(records) : rank(isYcsb ? common : records);
       const last = mix === 'E' ? Math.min(records, first + Math.floor(random() * LONGEST_SCAN)) : first;
       for (let place = first; place <= last; place++) yield { type: 'get', key: keyAt(place) };
     } else {
@@ -45,7 +50,7 @@ function* operations(
 
 export const ycsb: Workload<Params> = {
   name: 'ycsb',
-  summary: 'the core workloads of YCSB; mix (A to F), keys (by zipf(0.99) unless it says otherwise), value (size)',
+  summary: 'the core workloads of YCSB; mix (A to F), keys (by default with the skew of YCSB), value (size)',
   params,
   operations,
   model: registerModel,
