@@ -72,6 +72,27 @@ test('any node can answer a client, and a long message arrives whole', async () 
   expect(await answer.promise).toMatchObject({ value: 3 });
 });
 
+test('answers that come twice, late or out of order reach only the client that they are for, once', async () => {
+  const { of } = carriers();
+  const n1 = await start(of.get('n1'));
+  const answers: unknown[] = [];
+  const last = Promise.withResolvers<void>();
+  const ask = (key: number) =>
+    of.get('n1')?.ask({ type: 'read', key }, (body) => {
+      answers.push([key, body?.['value']]);
+      if (key === 4) last.resolve();
+    });
+  ask(1)?.();
+  for (const key of [2, 3, 4]) ask(key);
+  const asked = [await n1.next(), await n1.next(), await n1.next(), await n1.next()];
+  for (const index of [2, 2, 0, 1, 2, 1, 3]) {
+    const { src, body } = asked[index] as Told;
+    n1.say({ src: 'n1', dest: src, body: { type: 'read_ok', value: body['key'], in_reply_to: 1 } });
+  }
+  await last.promise;
+  expect(answers).toEqual([3, 2, 4].map((key) => [key, key]));
+});
+
 test('a program that ends leaves its clients without an answer, and the next one is greeted', async () => {
   const { of } = carriers();
   const carrier = of.get('n1');

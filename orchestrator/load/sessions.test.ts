@@ -159,6 +159,15 @@ describe('outcomes', () => {
     expect((first[1]?.atMs ?? 0) - (first[0]?.atMs ?? 0)).toBe(1_000);
   });
 
+  test('answers to earlier attempts, however late and whatever they say, end a command once and no other', () => {
+    const refusal: Reply = { outcome: 'fail', reason: 'busy' };
+    const { replies, invoked } = run(planOf({ maxSessions: 500 }), (_to, { id }, attempt) =>
+      attempt === 0 ? { afterMs: 6_000, reply: refusal } : { afterMs: 2_500 / attempt, reply: { ...ok, value: id } },
+    );
+    expect(replies).toHaveLength(invoked.length);
+    for (const { id, reply } of replies) expect(reply).toMatchObject({ outcome: 'ok', value: id });
+  });
+
   test('a command that nobody answers is unknown at its timeout, and its session is retired', () => {
     const { replies, invoked, sessions } = run(planOf({ ratePerSecond: 1 }), () => null);
     expect(replies.every(({ reply }) => reply.outcome === 'unknown')).toBe(true);

@@ -244,6 +244,16 @@ test('in the closed loop a missing answer is unknown by timeout, and a refused c
   expect(replies.length).toBeLessThan((2 * LONG_MS) / 50);
 });
 
+test('in the closed loop an answer after the timeout is not taken for that of the next command', async () => {
+  const node = await fakeNode(({ id }) => (id === 'c1:1' ? 'late' : 'silence'));
+  const plan = planOf({ ratePerSecond: null, timeoutMs: LATE_MS / 3 });
+  const replies = only(await runLoad({ ...plan, measureMs: LONG_MS }, { n1: node.url }), 'reply').filter(
+    ({ id }) => id !== 'c1:1',
+  );
+  expect(node.commands[0]?.id).toBe('c1:1');
+  expect(new Set(replies.map(({ reply }) => reply.outcome))).toEqual(new Set(['unknown']));
+});
+
 test('in the closed loop a connection leaves a node whose circuit breaker has opened meanwhile', async () => {
   const failing = await fakeNode(({ id }) => (id === 'c1:1' ? 'break' : id === 'c2:1' ? 'late' : ok(1)));
   const whole = await fakeNode(() => 'late');

@@ -11,11 +11,12 @@ const LONG_MS = 60_000;
 let member: FakeMember | null = null;
 afterEach(() => member?.close());
 
-const refusal = (code: number) => ({ status: 400, body: JSON.stringify({ error: 'no', code, message: 'no' }) });
+const refusal = (code: number, message = 'no') => ({ status: 400, body: JSON.stringify({ code, message }) });
 
 test.each<[string, HttpAnswer, object]>([
   ['success', { status: 200, body: '{}' }, { outcome: 'ok', value: null }],
-  ['too many requests', refusal(8), { outcome: 'fail', reason: 'busy', error: 'no' }],
+  ['too many requests', refusal(8, 'etcdserver: too many requests'), { outcome: 'fail', reason: 'busy' }],
+  ['a full database', refusal(8, 'etcdserver: mvcc: database space exceeded'), { outcome: 'unknown' }],
   ['a lost leader', refusal(14), { outcome: 'unknown', error: 'no' }],
   ['the end of the connection', { status: 0 }, { outcome: 'unknown', reason: 'connection' }],
   ['a page of something else', { status: 200, body: '<html>' }, { outcome: 'unknown', reason: 'connection' }],

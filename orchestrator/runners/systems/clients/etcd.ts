@@ -19,10 +19,12 @@ const BY_VALUE = 3;
 const FAILED_PRECONDITION = 9;
 const UNAUTHENTICATED = 16;
 /**
- * Codes of gRPC for requests that were refused before they were proposed: invalid, not found, exhausted, failed
- * precondition, unimplemented, unauthenticated.
+ * Codes of gRPC for requests that were refused before they were proposed: invalid, not found, failed precondition,
+ * unimplemented, unauthenticated.
  */
-const REFUSED = new Set([3, 5, 8, FAILED_PRECONDITION, 12, UNAUTHENTICATED]);
+const REFUSED = new Set([3, 5, FAILED_PRECONDITION, 12, UNAUTHENTICATED]);
+/** A refusal only as "too many requests": etcd may apply a write and then answer "database space exceeded". */
+const RESOURCE_EXHAUSTED = 8;
 
 const encoded = (text: string) => Buffer.from(text).toString('base64');
 
@@ -151,7 +153,7 @@ async function enableLogin(pool: Pool, { user = '', password }: Spec): Promise<v
 function answerOf(error: unknown): Answer {
   if (!(error instanceof Refused)) return outcomeOf(error);
   const { code, message } = error;
-  return REFUSED.has(code)
+  return REFUSED.has(code) || (code === RESOURCE_EXHAUSTED && message.includes('too many requests'))
     ? { outcome: 'fail', reason: 'busy', error: message }
     : { outcome: 'unknown', reason: 'connection', error: message };
 }

@@ -47,6 +47,10 @@ export function fieldOf(message: Buffer, field: number): number | Buffer | undef
   return undefined;
 }
 
+function firstMessage(data: Buffer): Buffer {
+  return data.subarray(PREFIX_BYTES, PREFIX_BYTES + (data.length < PREFIX_BYTES ? 0 : data.readUInt32BE(1)));
+}
+
 /** One connection for any number of calls at a time. It opens again when it has broken. */
 export class GrpcChannel {
   readonly #open: () => ClientHttp2Session;
@@ -79,7 +83,7 @@ export class GrpcChannel {
       stream.on('close', () => {
         clearTimeout(timer);
         const { 'grpc-status': code = UNKNOWN, 'grpc-message': message = 'the connection broke' } = status;
-        resolve({ code: Number(code), message: String(message), body: Buffer.concat(chunks).subarray(PREFIX_BYTES) });
+        resolve({ code: Number(code), message: String(message), body: firstMessage(Buffer.concat(chunks)) });
       });
       const body = Buffer.concat([Buffer.alloc(PREFIX_BYTES), encoded(fields)]);
       body.writeUInt32BE(body.length - PREFIX_BYTES, 1);

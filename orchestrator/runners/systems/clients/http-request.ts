@@ -58,7 +58,13 @@ export async function request(
 
 /** What an error of request() says about the command. */
 export function outcomeOf(reason: unknown): Answer {
-  const { code = '', name = '', message: error = String(reason) } = reason as Partial<NodeJS.ErrnoException>;
-  if (NEVER_SENT.has(code)) return { outcome: 'fail', reason: 'no-quorum', error };
+  const {
+    code = '',
+    name = '',
+    syscall = 'connect',
+    message: error = String(reason),
+  } = reason as Partial<NodeJS.ErrnoException>;
+  // A host can also become unreachable while a connection is open.
+  if (NEVER_SENT.has(code) && syscall === 'connect') return { outcome: 'fail', reason: 'no-quorum', error };
   return { outcome: 'unknown', reason: name === 'TimeoutError' ? 'timeout' : 'connection', error };
 }

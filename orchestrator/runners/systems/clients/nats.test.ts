@@ -14,7 +14,9 @@ const LONG_MS = 60_000;
 let member: FakeMember | null = null;
 afterEach(() => member?.close());
 
-type Answering = (subject: string, socket: Socket) => object | 'serve' | 'silent' | 'nobody';
+/** reply: sends one more answer to this request, at any time; serve: carries it out, and returns its answer. */
+type Request = { readonly reply: (told: object) => void; readonly serve: () => object };
+type Answering = (subject: string, socket: Socket, request: Request) => object | 'serve' | 'silent' | 'nobody';
 const SILENT: Answering = () => 'silent';
 
 class FakeNats {
@@ -54,15 +56,18 @@ class FakeNats {
   ): void {
     const { subject, inbox } = asked;
     this.asked.push(subject);
-    const how = this.#answering(subject, socket);
+    const reply = (told: object) => {
+      const text = JSON.stringify(told);
+      socket.write(`MSG ${inbox} 1 ${text.length}\r\n${text}\r\n`);
+    };
+    const how = this.#answering(subject, socket, { reply, serve: () => this.#serve(asked) });
     if (how === 'silent') return;
     if (how === 'nobody') {
       const none = 'NATS/1.0 503\r\n\r\n';
       socket.write(`HMSG ${inbox} 1 ${none.length} ${none.length}\r\n${none}\r\n`);
       return;
     }
-    const text = JSON.stringify(how === 'serve' ? this.#serve(asked) : how);
-    socket.write(`MSG ${inbox} 1 ${text.length}\r\n${text}\r\n`);
+    reply(how === 'serve' ? this.#serve(asked) : how);
   }
 
   #serve({ subject, head, payload }: { readonly subject: string; readonly head: string; readonly payload: string }) {
@@ -134,4 +139,62 @@ test('a refused login is a command that was never sent', async () => {
   member = await tcpMember((socket) => socket.write("INFO {}\r\n-ERR 'Authorization Violation'\r\n"));
   const client = nats.open(member.place, { kind: 'nats', port: member.port, monitor: 1 });
   expect(await client.submit(PUT, LONG_MS)).toMatchObject({ outcome: 'fail', error: /Authorization Violation/ });
+});
+
+const UNAVAILABLE = { error: { code: 503, err_code: 10_008 } };
+const OUTRUN = { error: { code: 400, err_code: 10_071 } };
+
+test.each<[string, (answer: object) => object, boolean]>([
+  ['the same answer at once', (answer) => answer, false],
+  ['the same answer before the next one', (answer) => answer, true],
+  ['a refusal at once', () => UNAVAILABLE, false],
+  ['a refusal before the next answer', () => UNAVAILABLE, true],
+])('a second answer is not taken for that of the next request: %s', async (_name, second, isLate) => {
+  let pending: (() => void) | null = null;
+  const { answers } = await ask(
+    (_subject, _socket, { reply, serve }) => {
+      pending?.();
+      const answer = serve();
+      reply(answer);
+      if (isLate) pending = () => reply(second(answer));
+      else reply(second(answer));
+      return 'silent';
+    },
+    ...keySteps('k').map(({ op }) => op),
+  );
+  expect(answers).toEqual(keySteps('k').map(({ value }) => ({ outcome: 'ok', value })));
+});
+
+test.each<[string, boolean, object]>([
+  ['is acknowledged after that', true, { outcome: 'ok', value: 'true' }],
+  ['cannot be read back', false, { outcome: 'unknown' }],
+])('a cas that a former leader refuses first, and that %s, is not called failed', async (_name, acks, outcome) => {
+  let wrote = false;
+  const { answers } = await ask(
+    (subject, _socket, { reply, serve }) => {
+      if (subject !== '$KV.lab.k') return wrote && !acks ? UNAVAILABLE : 'serve';
+      wrote = true;
+      reply(OUTRUN);
+      const stored = serve();
+      return acks ? stored : 'silent';
+    },
+    { type: 'cas', key: 'k', expect: null, value: 'a' },
+  );
+  expect(answers).toMatchObject([outcome]);
+});
+
+test('an answer after the timeout is not taken for that of the next command', async () => {
+  let late: (() => void) | null = null;
+  const fake = new FakeNats((subject, _socket, { reply }) => {
+    late?.();
+    if (subject !== '$KV.lab.k') return 'serve';
+    late = () => reply(UNAVAILABLE);
+    return 'silent';
+  });
+  member = await tcpMember((socket) => fake.talk(socket));
+  const client = nats.open(member.place, { kind: 'nats', port: member.port, monitor: 1 });
+  expect(await client.submit({ type: 'get', key: 'k' }, LONG_MS)).toEqual({ outcome: 'ok', value: null });
+  expect(await client.submit(PUT, SILENCE_MS)).toMatchObject({ outcome: 'unknown', reason: 'timeout' });
+  expect(await client.submit({ ...PUT, key: 'other' }, LONG_MS)).toEqual({ outcome: 'ok', value: null });
+  client.close();
 });

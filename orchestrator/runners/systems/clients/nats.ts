@@ -12,6 +12,8 @@ import { type Reader, Wire, wireClient } from './wire.ts';
 type Spec = Extract<ClientSpec, { kind: 'nats' }>;
 /** What JetStream answers, as far as it is read here. */
 type Told = {
+  /** The reply subject on which it came. */
+  readonly to?: string | undefined;
   readonly error?: { readonly code: number; readonly err_code?: number; readonly description?: string };
   readonly message?: { readonly seq: number; readonly data?: string };
 };
@@ -59,14 +61,21 @@ const read: Reader<Told> = (received, write) => {
       const text = received.toString('utf8', length + headers, length + size);
       const [, status] = /^NATS\/1\.0 (\d+)/.exec(received.toString('utf8', length, length + headers)) ?? [];
       const message = status === undefined ? (JSON.parse(text) as Told) : { error: { code: Number(status) } };
-      return { length: length + size + 2, message };
+      return { length: length + size + 2, message: { ...message, to: words[0] } };
     }
     default:
       throw new Error(`the member answers ${JSON.stringify([word, ...words].join(' '))}`);
   }
 };
 
-/** One connection with its own subject for answers. */
+function publication(subject: string, replyTo: string, payload: string, header: string): string {
+  const size = Buffer.byteLength(payload);
+  const head = header === '' ? '' : `NATS/1.0\r\n${header}\r\n\r\n`;
+  const sizes = header === '' ? `${size}` : `${head.length} ${head.length + size}`;
+  return `${header === '' ? 'PUB' : 'HPUB'} ${subject} ${replyTo} ${sizes}\r\n${head}${payload}\r\n`;
+}
+
+/** Several members may answer one request, in any order and at any time, so each request has its own reply subject. */
 function speechTo(place: Place, { port, user, password, token }: Spec) {
   const inbox = `_INBOX.${randomUUID()}`;
   const login = {
@@ -74,65 +83,82 @@ function speechTo(place: Place, { port, user, password, token }: Spec) {
     ...(password === undefined ? {} : { pass: secretOf(password) }),
     ...(token === undefined ? {} : { auth_token: secretOf(token) }),
   };
-  const call = (wire: Wire<Told>, subject: string, payload: string, header = ''): Promise<Told> => {
-    const size = Buffer.byteLength(payload);
-    const head = header === '' ? '' : `NATS/1.0\r\n${header}\r\n\r\n`;
-    const sizes = header === '' ? `${size}` : `${head.length} ${head.length + size}`;
-    wire.write(`${header === '' ? 'PUB' : 'HPUB'} ${subject} ${inbox} ${sizes}\r\n${head}${payload}\r\n`);
-    return wire.next();
+  let requests = 0;
+  const callsOn = (wire: Wire<Told>): Calls => {
+    /** The reply subjects of this command's writes. */
+    const writes = new Set<string | undefined>();
+    let stored = false;
+    const call = async (subject: string, payload: string, header = ''): Promise<Told> => {
+      const to = `${inbox}.${++requests}`;
+      if (subject.startsWith('$KV.')) writes.add(to);
+      wire.write(publication(subject, to, payload, header));
+      for (;;) {
+        const told = await wire.next();
+        stored ||= writes.has(told.to) && told.error === undefined;
+        if (told.to === to) return told;
+      }
+    };
+    return { call, wasStored: () => stored };
   };
   return {
-    call,
+    callsOn,
     connect: () => new Wire(place, port, read),
     greet: async (wire: Wire<Told>): Promise<void> => {
       const options = { verbose: false, pedantic: false, headers: true, no_responders: true, ...login };
-      wire.write(`CONNECT ${JSON.stringify(options)}\r\nSUB ${inbox} 1\r\nPING\r\n`);
+      wire.write(`CONNECT ${JSON.stringify(options)}\r\nSUB ${inbox}.* 1\r\nPING\r\n`);
       await wire.next();
     },
-    ask: (wire: Wire<Told>, op: KeyOperation) => submit((...words) => call(wire, ...words), op),
+    ask: (wire: Wire<Told>, op: KeyOperation) => submit(callsOn(wire), op),
   };
 }
 
-type Call = (subject: string, payload: string, header?: string) => Promise<Told>;
+/** The requests of one command. wasStored: some member has acknowledged one of its writes, be it in a second answer. */
+type Calls = {
+  readonly call: (subject: string, payload: string, header?: string) => Promise<Told>;
+  readonly wasStored: () => boolean;
+};
 
-function failed({ code, err_code, description }: NonNullable<Told['error']>): Answer {
+/** wrote: an earlier write of the same command may still be stored. */
+function failed({ code, err_code, description }: NonNullable<Told['error']>, wrote = false): Answer {
   const error = `NATS answers with error ${err_code ?? code}${description === undefined ? '' : `: ${description}`}`;
-  return REFUSED.has(err_code ?? code)
+  return REFUSED.has(err_code ?? code) && !wrote
     ? { outcome: 'fail', reason: 'no-quorum', error }
     : { outcome: 'unknown', reason: 'connection', error };
 }
 
-async function submit(call: Call, op: KeyOperation): Promise<Answer> {
+async function submit({ call, wasStored }: Calls, op: KeyOperation): Promise<Answer> {
   if (op.type === 'append') return unsupported(op);
   const subject = subjectOf(op.key);
   if (op.type === 'put') {
     const { error } = await call(subject, op.value);
     return error === undefined ? { outcome: 'ok', value: null } : failed(error);
   }
-  for (;;) {
+  for (let wrote = false; ; wrote = true) {
     const { error, message } = await call(
       `$JS.API.STREAM.MSG.GET.${STREAM}`,
       JSON.stringify({ last_by_subj: subject }),
     );
-    if (error !== undefined && error.err_code !== NOT_FOUND) return failed(error);
+    // A former leader may refuse a write that the new one stores, and its answer may be the first.
+    if (wasStored()) return { outcome: 'ok', value: 'true' };
+    if (error !== undefined && error.err_code !== NOT_FOUND) return failed(error, wrote);
     const value = message === undefined ? null : Buffer.from(message.data ?? '', 'base64').toString();
     if (op.type === 'get') return { outcome: 'ok', value };
     if (value !== op.expect) return { outcome: 'ok', value: 'false' };
     // It compares the place in the stream, not the value.
     const written = await call(subject, op.value, `Nats-Expected-Last-Subject-Sequence: ${message?.seq ?? 0}`);
-    if (written.error === undefined) return { outcome: 'ok', value: 'true' };
-    if (!OUTRUN.has(written.error.err_code)) return failed(written.error);
+    if (written.error === undefined || wasStored()) return { outcome: 'ok', value: 'true' };
+    if (!OUTRUN.has(written.error.err_code)) return failed(written.error, wrote);
   }
 }
 
 /** Asks JetStream for something that is no command. */
 async function manage(place: Place, spec: Spec, subject: string, payload: object): Promise<Told> {
-  const { connect, greet, call } = speechTo(place, spec);
+  const { connect, greet, callsOn } = speechTo(place, spec);
   const wire = connect();
   const timer = setTimeout(() => wire.close(), PREPARE_WITHIN_MS);
   try {
     await greet(wire);
-    return await call(wire, subject, JSON.stringify(payload));
+    return await callsOn(wire).call(subject, JSON.stringify(payload));
   } finally {
     clearTimeout(timer);
     wire.close();

@@ -28,6 +28,8 @@ type Node = { value: Buffer; version: number };
 /** Answers one request. Keeps each type of request in `asked`. */
 type Answering = (type: number, socket: Socket) => number | 'serve' | 'silent';
 
+type Deliver = (answer: Buffer, type: number, socket: Socket) => void;
+
 const SILENT: Answering = () => 'silent';
 /** A member that never answers is waited for so long; no other wait comes near its end. */
 const SILENCE_MS = 300;
@@ -38,7 +40,10 @@ class FakeZooKeeper {
   readonly nodes = new Map<string, Node>();
   readonly #answering: Answering;
 
-  constructor(answering: Answering) {
+  readonly #deliver: Deliver;
+
+  constructor(answering: Answering, deliver: Deliver = (answer, _type, socket) => socket.write(answer)) {
+    this.#deliver = deliver;
     this.#answering = answering;
   }
 
@@ -63,7 +68,7 @@ class FakeZooKeeper {
     const how = this.#answering(type, socket);
     if (how === 'silent') return;
     const { error, body } = how === 'serve' ? this.#serve(type, request.subarray(8)) : { error: how, body: ints() };
-    socket.write(framed(Buffer.concat([ints(id, 0, 0, error), body])));
+    this.#deliver(framed(Buffer.concat([ints(id, 0, 0, error), body])), type, socket);
   }
 
   #serve(type: number, rest: Buffer): { readonly error: number; readonly body: Buffer } {
@@ -177,4 +182,45 @@ test('a leader is told by its epoch', async () => {
     leader: place.address,
     epoch: 3,
   });
+});
+
+async function clientWith(deliver: Deliver) {
+  const fake = new FakeZooKeeper(() => 'serve', deliver);
+  member = await tcpMember((socket) => fake.talk(socket));
+  return zookeeper.open(member.place, { kind: 'zookeeper', port: member.port });
+}
+
+test.each(['at once', 'before the next answer'])('an answer that comes again %s is skipped', async (when) => {
+  let last: Buffer = ints();
+  const client = await clientWith((answer, _type, socket) => {
+    socket.write(Buffer.concat([when === 'at once' ? answer : last, answer]));
+    last = answer;
+  });
+  for (const { op, value } of keySteps(when))
+    expect(await client.submit(op, LONG_MS)).toEqual({ outcome: 'ok', value });
+  client.close();
+});
+
+test('a read that is answered before its sync has no outcome', async () => {
+  let held: Buffer = ints();
+  const client = await clientWith((answer, type, socket) => {
+    if (type === SYNC) held = answer;
+    else socket.write(Buffer.concat([answer, held]));
+  });
+  expect(await client.submit({ type: 'get', key: 'k' }, LONG_MS)).toMatchObject({ outcome: 'unknown' });
+  client.close();
+});
+
+test('an answer after the timeout is not taken for that of the next command', async () => {
+  let late: (() => void) | null = null;
+  const client = await clientWith((answer, type, socket) => {
+    late?.();
+    if (type === CREATE) late = () => socket.write(answer);
+    else socket.write(answer);
+  });
+  const get = { type: 'get', key: 'late' } as const;
+  expect(await client.submit(get, LONG_MS)).toEqual({ outcome: 'ok', value: null });
+  expect(await client.submit({ ...PUT, key: 'late' }, SILENCE_MS)).toMatchObject({ outcome: 'unknown' });
+  expect(await client.submit(get, LONG_MS)).toEqual({ outcome: 'ok', value: 'v' });
+  client.close();
 });

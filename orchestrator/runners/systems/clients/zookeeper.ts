@@ -47,35 +47,44 @@ async function greet(wire: Wire<Buffer>): Promise<void> {
   wire.keepAlive(limitMs / 3, text(int(PING, TYPE.ping)));
 }
 
-function send(wire: Wire<Buffer>, type: number, ...parts: readonly Buffer[]): void {
-  wire.write(text(Buffer.concat([int(1, type), ...parts])));
+/** The number of the latest request on each connection. */
+const lastXid = new WeakMap<Wire<Buffer>, number>();
+
+/** Returns the number that the answer will have. */
+function send(wire: Wire<Buffer>, type: number, ...parts: readonly Buffer[]): number {
+  const xid = (lastXid.get(wire) ?? 0) + 1;
+  lastXid.set(wire, xid);
+  wire.write(text(Buffer.concat([int(xid, type), ...parts])));
+  return xid;
 }
 
-/** Answers come in the order of the requests. */
-async function answer(wire: Wire<Buffer>): Promise<Told> {
-  const message = await wire.next();
-  return { error: message.readInt32BE(12), body: message.subarray(16) };
+/** Skips repeated answers. One that comes too early ends the connection: a read before its sync may be stale. */
+async function answer(wire: Wire<Buffer>, xid: number): Promise<Told> {
+  for (;;) {
+    const message = await wire.next();
+    const answered = message.readInt32BE(0);
+    if (answered === xid) return { error: message.readInt32BE(12), body: message.subarray(16) };
+    if (answered > xid) throw new Error(`the member answers request ${answered} before request ${xid}`);
+  }
 }
 
 function create(wire: Wire<Buffer>, key: string, value: string): Promise<Told> {
-  send(wire, TYPE.create, pathOf(key), text(value), OPEN, int(0));
-  return answer(wire);
+  return answer(wire, send(wire, TYPE.create, pathOf(key), text(value), OPEN, int(0)));
 }
 
 /** version: -1 means any. */
 function set(wire: Wire<Buffer>, key: string, value: string, version = -1): Promise<Told> {
-  send(wire, TYPE.set, pathOf(key), text(value), int(version));
-  return answer(wire);
+  return answer(wire, send(wire, TYPE.set, pathOf(key), text(value), int(version)));
 }
 
 type Found = { readonly value: string | null; readonly version: number };
 
 /** Reads are linearizable only after a sync. Both are on their way together, and cost one round trip to the leader. */
 async function get(wire: Wire<Buffer>, key: string): Promise<Found | Answer> {
-  send(wire, TYPE.sync, pathOf(key));
-  send(wire, TYPE.get, pathOf(key), Buffer.from([0]));
-  const synced = await answer(wire);
-  const { error, body } = await answer(wire);
+  const syncXid = send(wire, TYPE.sync, pathOf(key));
+  const getXid = send(wire, TYPE.get, pathOf(key), Buffer.from([0]));
+  const synced = await answer(wire, syncXid);
+  const { error, body } = await answer(wire, getXid);
   if (synced.error !== 0) return failed(synced.error);
   if (error === NO_NODE) return { value: null, version: -1 };
   if (error !== 0) return failed(error);
