@@ -125,6 +125,8 @@ type JudgedHistory = {
   /** How many steps the search took. */
   readonly steps: number;
   readonly tookMs: number;
+  /** A value of `--initial` under which this violated history is linearizable. */
+  readonly linearizableWithInitial?: string;
   /** Only for a history that is not linearizable. */
   readonly counterexample?: Counterexample;
 };

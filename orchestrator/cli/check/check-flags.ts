@@ -11,6 +11,7 @@ ${helpEnd(
   [
     'lab check store/latest/history.edn --page why.html',
     'lab check logs/ --format jepsen-etcd --json',
+    'lab check history.txt --initial 0',
     'lab check results/quickstart-20260101T120000Z',
   ],
   {
@@ -28,6 +29,7 @@ export const addCheck: AddCommand = (program, { stop, exit }) => {
     .description('Check client histories for linearizability: those of other tests, or of runs of this lab.')
     .argument('<file|folder...>', 'Histories, folders of histories, or results of lab run')
     .option('--format <name>', 'Format of the files (default: found in each)', oneOf(FORMATS.map(({ name }) => name)))
+    .option('--initial <value>', 'Value that every register has at first (default: none)')
     .option('--steps <count>', 'Give up a history after this many steps', wholeNumber(1, 1_000_000_000), 50_000_000)
     .option('--time <duration>', 'Give up a history after this time', '60s')
     .option('--page <file>', 'Write a page that shows which operations cannot be ordered')

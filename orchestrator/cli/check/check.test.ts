@@ -218,3 +218,47 @@ test('the runs of this lab are judged with the models of their workloads', async
     stderr: expect.stringMatching(/^error: .*damaged\/plan\.json is not JSON .*\n {2}hint: .*\n$/),
   });
 });
+
+const ndjsonLine = (id: number, op: object, value: string | null) =>
+  JSON.stringify({
+    client: 'c1',
+    id: `c1:${id}`,
+    op,
+    invokedMs: 2 * id,
+    repliedMs: 2 * id + 1,
+    reply: { outcome: 'ok', value },
+  });
+const kvLines = (name: string, asked: string, told: string) =>
+  `{:process 0, :type :invoke, :f :${name}, :key "a", :value ${asked}}\n` +
+  `{:process 0, :type :ok, :f :${name}, :key "a", :value ${told}}\n`;
+
+test.each([
+  ['jepsen', '0', '0 :invoke :cas [0 7]\n0 :ok :cas [0 7]\n0 :invoke :write 0\n0 :ok :write 0\n'],
+  ['jepsen', '"0"', '0 :invoke :read [1 nil]\n0 :ok :read [1 "0"]\n0 :invoke :read [2 nil]\n0 :ok :read [2 "0"]\n'],
+  ['jepsen-etcd', '-1', '0 :invoke :read nil\n0 :ok :read -1\n'],
+  ['porcupine-kv', 'a b', kvLines('append', '"x"', '"x"') + kvLines('get', 'nil', '"a bx"')],
+  ['ndjson', 'nil', `${ndjsonLine(1, { type: 'get', key: 'k' }, 'nil')}\n`],
+])(
+  'a history of %s that starts at %s is violated with a hint, and ok with --initial',
+  async (format, initial, text) => {
+    const args = ['check', write('initial.txt', text), '--format', format];
+    const hinted = await lab(...args);
+    expect([hinted.code, /hint: .* pass --initial '?(.*?)'?\n/.exec(hinted.stdout)?.[1]]).toEqual([1, initial]);
+    expect(JSON.parse((await lab(...args, '--json')).stdout)).toMatchObject({
+      histories: [{ linearizable: false, linearizableWithInitial: initial }],
+    });
+    expect((await lab(...args, '--initial', initial)).code).toBe(0);
+    expect((await lab(...args, '--initial', '9')).code).toBe(1);
+  },
+);
+
+test('a violation that no initial value explains has no hint, and stays one with --initial', async () => {
+  const read = '0 :invoke :read nil\n0 :ok :read 0\n';
+  const file = write('stale.txt', `${read}0 :invoke :write 1\n0 :ok :write 1\n${read}`);
+  for (const more of [[], ['--initial', '0']]) {
+    const { code, stdout } = await lab('check', file, ...more);
+    expect([code, stdout.includes('hint')]).toEqual([1, false]);
+  }
+  for (const bad of ['[1', '1 2', '', ':a'])
+    expect((await lab('check', file, '--initial', bad)).stderr).toContain('is no value of a register');
+});

@@ -10,6 +10,7 @@ import type { CounterexampleRow } from '../../report/counterexample/page.ts';
 import { didYouMeanPath } from '../../runners/near-path.ts';
 import { FORMATS, formatOf } from '../../verification/histories/formats.ts';
 import type { History, HistoryFormat } from '../../verification/histories/history.ts';
+import { explainingInitial } from '../../verification/histories/initial-value.ts';
 import { judgeHistory, type JudgedHistory } from '../../verification/histories/judge.ts';
 import { ndjson } from '../../verification/histories/ndjson.ts';
 import type { JsonDocuments } from '../json-documents.ts';
@@ -23,6 +24,8 @@ import { textOfHistory } from './history-file.ts';
 export type CheckFlags = {
   /** undefined: each file shows its own. */
   readonly format?: string;
+  /** undefined: registers start as the format says. */
+  readonly initial?: string;
   readonly json: boolean;
   readonly page?: string;
   readonly steps: number;
@@ -46,6 +49,8 @@ type Row =
       readonly model: Model<any>;
       readonly judged: JudgedHistory;
       readonly tookMs: number;
+      /** The value of --initial under which a violated history is linearizable. */
+      readonly explainedBy: string | null;
     }
   | Refused;
 
@@ -54,11 +59,17 @@ export async function checkHistories(paths: readonly string[], flags: CheckFlags
   const mostMs = durationOf('--time', flags.time);
   const sources: (Source | Refused)[] = [];
   for (const path of paths) sources.push(...(await sourcesOf(path, format, flags.plugin)));
+  if (flags.initial !== undefined && sources.some((source) => 'model' in source && source.model !== null))
+    throw new LabError(
+      'bad-command-line',
+      '--initial does not apply to runs of this lab: their workload says how keys start',
+      'leave it out, or name the history.ndjson of the run',
+    );
   const rows: Row[] = [];
   const drawn: CounterexampleRow[] = [];
   for (const source of sources) {
     if (stop.requested) return EXIT.interrupted;
-    const row = 'refused' in source ? source : checkOne(source, flags.steps, mostMs);
+    const row = 'refused' in source ? source : checkOne(source, flags, mostMs);
     rows.push(row);
     if (!flags.json) print(row);
     if (flags.page !== undefined && 'judged' in row) drawn.push({ name: row.path, model: row.model, ...row.judged });
@@ -143,7 +154,7 @@ async function runsOf(folder: string, plugins: readonly string[]): Promise<reado
   return Promise.all((await findRuns(folder)).map(sourceOf));
 }
 
-function checkOne(source: Source, maxSteps: number, mostMs: number): Row {
+function checkOne(source: Source, { steps: maxSteps, initial }: CheckFlags, mostMs: number): Row {
   const { path } = source;
   const startMs = performance.now();
   let format = source.format ?? ndjson;
@@ -151,9 +162,15 @@ function checkOne(source: Source, maxSteps: number, mostMs: number): Row {
     const text = textOfHistory(path);
     format = source.format ?? formatOf(text) ?? ndjson;
     const history = parsed(format, { place: path, text });
-    const model = source.model ?? format.model;
-    const judged = judgeHistory(history, model, { maxSteps, outOfTime: () => performance.now() - startMs > mostMs });
-    return { path, format: format.name, model, judged, tookMs: performance.now() - startMs };
+    const { stateOf = (given) => given } = format;
+    const model =
+      source.model ?? (initial === undefined ? format.model : { ...format.model, initial: stateOf(initial) });
+    const limits = { maxSteps, outOfTime: () => performance.now() - startMs > mostMs };
+    const judged = judgeHistory(history, model, limits);
+    const tookMs = performance.now() - startMs;
+    const mayStartOtherwise = judged.linearizable === false && source.model === null;
+    const explainedBy = mayStartOtherwise ? explainingInitial(history, model, judged, limits) : null;
+    return { path, format: format.name, model, judged, tookMs, explainedBy };
   } catch (error) {
     return { path, format: format.name, refused: refusalOf(error) };
   }
@@ -199,6 +216,12 @@ function print(row: Row): void {
   if ('refused' in row) return toStderr(refusalText(row.refused));
   const verdict = WORDS.get(row.judged.linearizable) ?? '';
   toStdout(`${verdict.padEnd(9)} ${visible(`${row.path}: ${row.judged.because}`)}\n`);
+  if (row.explainedBy !== null) toStdout(`  hint: ${visible(hintAt(row.explainedBy))}\n`);
+}
+
+function hintAt(initial: string): string {
+  const quoted = /^[\w.-]+$/.test(initial) ? initial : `'${initial.replaceAll("'", String.raw`'\''`)}'`;
+  return `it is linearizable if every register starts at ${quoted}; if they do, pass --initial ${quoted}`;
 }
 
 function summaryOf(rows: readonly Row[]): string {
@@ -234,6 +257,7 @@ function toJson(row: Row): JsonDocuments['check']['histories'][number] {
     keys,
     steps,
     tookMs: Math.round(row.tookMs * 10) / 10,
+    ...(row.explainedBy === null ? {} : { linearizableWithInitial: row.explainedBy }),
     ...(dead === null
       ? {}
       : {

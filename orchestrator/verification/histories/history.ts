@@ -22,6 +22,8 @@ export type HistoryFormat = {
   readonly endings: readonly string[];
   // oxlint-disable-next-line typescript/no-explicit-any -- each format has a model of its own
   readonly model: Model<any>;
+  /** The state of a register for a value as the user writes it. Absent: the text itself. Throws a LabError. */
+  readonly stateOf?: (text: string) => string | null;
   /** Throws a LabError 'bad-history' that names FILE:LINE. */
   parse(file: Pick<FileText, 'place' | 'text'>): History;
 };

@@ -9,6 +9,7 @@
 // :fail means that the call did not happen, and :info that nobody knows: such a call stays open to the end.
 
 import type { KeyOperation } from '../../../node/contract.ts';
+import { LabError } from '../../errors.ts';
 import { didYouMean } from '../../format/suggest.ts';
 import { shortened } from '../../format/text.ts';
 import { registerModel } from '../../workloads/register-model.ts';
@@ -49,6 +50,7 @@ export const jepsen: HistoryFormat = {
   summary: 'registers of Jepsen and Knossos: history.edn, .txt, logs',
   endings: ['.edn', '.txt', '.log'],
   model: registerModel,
+  stateOf,
   parse: ({ place, text }) => parse(text, refuserOf(place), false),
 };
 
@@ -58,8 +60,26 @@ export const jepsenEtcd: HistoryFormat = {
   summary: 'the same, but a cas that failed found another value',
   endings: ['.log', '.txt'],
   model: registerModel,
+  stateOf,
   parse: ({ place, text }) => parse(text, refuserOf(place), true),
 };
+
+/** A bare word stands for a text, since a shell takes the quotes away. */
+function stateOf(text: string): string | null {
+  const refused = (): never => {
+    throw new LabError(
+      'bad-command-line',
+      `--initial ${quoted(text)} is no value of a register of Jepsen`,
+      `write it as the history does, such as 0, '"a"' or '[1 2]'`,
+    );
+  };
+  if (text !== 'nil' && /^(?!true$|false$)[A-Za-z][\w.-]*$/.test(text)) return ednText(text);
+  if (firstForm(text.trim()) !== text.trim()) return refused();
+  const fields = readEdnFields(`{:value ${text}}`);
+  if ('problem' in fields) return refused();
+  const value = fields.get('value');
+  return value === null ? null : valueOf(value, refused);
+}
 
 function parse(text: string, refuse: Refuse, failedCasCompared: boolean) {
   const isEdn = /[[({]/.test(text) && !HAS_LINES.test(text);
