@@ -16,7 +16,7 @@ test.each(['raft', 'stick'])(
       network: { wan: aws-5, links: { "* - *": { loss: 3%, rate: 5mbit } } }
       load: { rate: 50/s, value: 1200B }
       run: { warmup: 2s, measure: 3s }
-      faults: [{ at: 1s, crash: random, for: 1s }]`);
+      faults: [{ at: 1s, crash: any, for: 1s }]`);
       return (await run(plan!)).metrics;
     };
     expect(await metricsUnder('a-much-longer-name-than-the-other', 'with-a-label')).toEqual(
