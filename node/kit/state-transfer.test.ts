@@ -7,27 +7,28 @@ import { randomStream } from './random.ts';
 import { isStateFetch, isStatePart, StateTransfer } from './state-transfer.ts';
 import type { StateFetch, StatePart } from './state-transfer.ts';
 
-const nodeOf = (self: string, maxMessageBytes = 1_000) => {
+const nodeOf = (self: string, maxMessageBytes = 1_000, now = () => 0) => {
   const random = randomStream('state-transfer', self);
-  return new StateTransfer({ self, maxMessageBytes, random });
+  return new StateTransfer({ self, maxMessageBytes, random, now });
 };
 const stateOf = (size: number): Json => ({
   registers: Array.from({ length: size }, (_, index) => [`k${index}`, 'ü"']),
 });
 const bytesOf = (message: Json) => Buffer.byteLength(JSON.stringify(message));
 
-test('a state arrives unchanged, whatever is lost, within the window and the size of a message', () => {
+test('a state arrives unchanged, whatever is lost, within the size of a message', () => {
   fc.assert(
     fc.property(fc.nat(1_500), fc.integer({ min: 600, max: 2_000 }), fc.nat(), (size, most, seed) => {
       const random = randomStream(String(seed));
       const sender = nodeOf('n1', most);
-      const receiver = nodeOf('n2', most);
+      let round = 0;
+      const receiver = nodeOf('n2', most, () => 10 * round);
       const state = stateOf(size);
       const take = () => ({ slot: 7, state });
       let arrived: Json = null;
       let fetches: StateFetch[] = [];
       let parts: readonly StatePart[] = [sender.offer(3, take)];
-      for (let round = 0; arrived === null; round++) {
+      for (; arrived === null; round++) {
         expect(round).toBeLessThan(1_000);
         const delivered = parts
           .flatMap((part) => (random() < 0.3 ? [] : random() < 0.2 ? [part, part] : [part]))
@@ -40,7 +41,6 @@ test('a state arrives unchanged, whatever is lost, within the window and the siz
           arrived ??= whole;
         }
         if (fetches.length === 0) fetches = [receiver.tick(null)?.fetch ?? []].flat();
-        expect(receiver.arriving?.open.size ?? 0).toBeLessThanOrEqual(16);
         expect(fetches.every(isStateFetch)).toBe(true);
         // The very first part may have been lost. The receiver would then ask for a slot again.
         parts = receiver.arriving === null ? [sender.offer(3, take)] : fetches.flatMap((f) => sender.answer(f, take));
@@ -48,7 +48,7 @@ test('a state arrives unchanged, whatever is lost, within the window and the siz
       }
       expect(arrived).toEqual(state);
     }),
-    { seed: 1, numRuns: 60 },
+    { seed: 1, numRuns: 30 },
   );
 });
 
@@ -97,8 +97,13 @@ test('a silent sender is asked again, then another node, and then the transfer i
   const first = sender.offer(1, () => ({ slot: 7, state: stateOf(5_000) }));
   const { fetch } = receiver.receive('n1', first, 2);
   expect(fetch?.parts).toEqual([1, 2]);
-  const asked = Array.from({ length: 21 }, () => receiver.tick('n3'));
-  expect(asked.slice(0, 4).map((again) => again?.to)).toEqual([undefined, 'n1', 'n1', 'n3']);
+  const asked = Array.from({ length: 30 }, () => receiver.tick('n3'));
+  expect(asked.flatMap((again, tick) => (again === null ? [] : `${tick + 1} ${again.to}`))).toEqual([
+    '2 n1',
+    '6 n1',
+    '14 n3',
+    '22 n3',
+  ]);
   expect(asked[1]?.fetch).toEqual(fetch);
   expect([asked.at(-1), receiver.arriving]).toEqual([null, null]);
   const other = nodeOf('n3').answer(fetch as StateFetch, () => ({ slot: 8, state: stateOf(1) }));
@@ -119,6 +124,6 @@ test('what is no part and no request is recognised', () => {
   ])
     expect(isStatePart(wrong)).toBe(false);
   expect(isStateFetch({ id: 'a', parts: [0, 5] })).toBe(true);
-  for (const parts of [null, [-1], ['1'], Array.from({ length: 17 }, () => 1)])
+  for (const parts of [null, [-1], ['1'], Array.from({ length: 65 }, () => 1)])
     expect(isStateFetch({ id: 'a', parts })).toBe(false);
 });

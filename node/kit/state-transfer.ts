@@ -1,11 +1,12 @@
 // Moves the state of one node to another that needs what the log has forgotten, in parts that fit into a message. The
 // sender makes each part when it is asked for the first time, so that a large state does not hold up its other work.
-// The receiver asks for a few parts at first and ever more of them at a time, and again for lost ones when tick() is
-// called. The last part has a sum over all of them, so that a damaged state is never used.
+// The receiver asks for as many parts at a time as the link carries (fetch-window.ts), and again for lost ones. The
+// last part has a sum over all of them, so that a damaged state is never used.
 //
 // A protocol sends what these methods return, in messages of its own.
 
 import type { Env, Json, NodeId } from '../contract.ts';
+import { FetchWindow, MAX_REQUEST } from './fetch-window.ts';
 import { digestOf } from './hash.ts';
 import { piecesOf, textOf } from './pieces.ts';
 import type { Piece } from './pieces.ts';
@@ -23,14 +24,22 @@ export type StatePart = {
 export type StateFetch = { readonly id: string; readonly parts: readonly number[] };
 export type Offer = { readonly slot: number; readonly state: Json };
 
-/** The most parts that are requested and have not arrived. */
-const WINDOW = 16;
+/** Without `now`, only ticks tell the time. */
+type TransferEnv = Pick<Env<never, never, never>, 'self' | 'maxMessageBytes' | 'random'> & { now?(): number };
+
+/** A heartbeat behind one part waits 20 ms on a link of 1 Mbit/s. */
+const MAX_PART_UNITS = 2400;
 const MAX_PARTS = 2 ** 20;
 /** Room for the fields around the text. An escaped UTF-16 unit takes up to six bytes. */
 const ENVELOPE_BYTES = 512;
 const MAX_BYTES_PER_UNIT = 6;
-/** Ticks without a message after which a transfer is given up, on either side. */
+/** Ticks without a request after which the sender drops its state. */
 const IDLE_TICKS = 20;
+/** The fewest ticks before the first, the second and every later timeout in a row. */
+const PATIENCE_TICKS = [2, 4, 8];
+/** Timeouts in a row after which the receiver turns to another sender, and after which it gives up. */
+const SWITCH_TIMEOUTS = 3;
+const MAX_TIMEOUTS = 5;
 
 export function isStatePart(fields: Fields): boolean {
   const { id, slot, part, text, sum } = fields;
@@ -45,7 +54,7 @@ export function isStatePart(fields: Fields): boolean {
 }
 
 export function isStateFetch({ id, parts }: Fields): boolean {
-  return typeof id === 'string' && Array.isArray(parts) && parts.length <= WINDOW && parts.every(isNatural);
+  return typeof id === 'string' && Array.isArray(parts) && parts.length <= MAX_REQUEST && parts.every(isNatural);
 }
 
 type Offered = {
@@ -64,20 +73,21 @@ type Arriving = {
   from: NodeId;
   readonly id: string;
   readonly parts: Map<number, string>;
-  /** The next part that was never requested. */
-  next: number;
-  /** Parts that were requested and have not arrived. */
-  readonly open: Set<number>;
+  readonly window: FetchWindow;
   last: { readonly part: number; readonly sum: string } | null;
-  idle: number;
+  /** Timeouts since the last part arrived. */
+  timeouts: number;
+  /** The last arrival or timeout: its time, and the ticks since. */
+  waitsSinceMs: number;
+  waitedTicks: number;
 };
 
 export class StateTransfer {
-  readonly env: Pick<Env<never, never, never>, 'self' | 'maxMessageBytes' | 'random'>;
+  readonly env: TransferEnv;
   offered: Offered | null = null;
   arriving: Arriving | null = null;
 
-  constructor(env: Pick<Env<never, never, never>, 'self' | 'maxMessageBytes' | 'random'>) {
+  constructor(env: TransferEnv) {
     this.env = env;
   }
 
@@ -114,7 +124,8 @@ export class StateTransfer {
 
   #part(offered: Offered, number: number): StatePart | null {
     const { id, slot, pieces, parts } = offered;
-    const units = Math.max(1, Math.floor((this.env.maxMessageBytes - ENVELOPE_BYTES) / MAX_BYTES_PER_UNIT));
+    const room = Math.floor((this.env.maxMessageBytes - ENVELOPE_BYTES) / MAX_BYTES_PER_UNIT);
+    const units = Math.max(1, Math.min(MAX_PART_UNITS, room));
     while (parts.length <= number && parts.at(-1)?.sum === undefined) {
       while (offered.rest.length <= units && offered.next < pieces.length)
         offered.rest += textOf(pieces[offered.next++] as Piece);
@@ -140,32 +151,33 @@ export class StateTransfer {
   ): { readonly fetch: StateFetch | null; readonly state: Json } {
     const nothing = { fetch: null, state: null };
     if (message.slot <= reached) return nothing;
-    if (this.arriving === null || (this.arriving.from === from && this.arriving.id !== message.id)) {
-      if (message.part !== 0) return nothing;
-      this.arriving = { from, id: message.id, parts: new Map(), next: 1, open: new Set(), last: null, idle: 0 };
+    const nowMs = this.env.now?.() ?? 0;
+    if (message.part === 0 && this.#isReplacedBy(from, message.id)) this.arriving = begun(from, message.id, nowMs);
+    const { arriving } = this;
+    if (arriving?.id !== message.id) return nothing;
+    const { parts, window } = arriving;
+    // A duplicate shows that the link is slow, not dead. Part 0 shows nothing, since it comes unasked.
+    if (message.part > 0) {
+      arriving.timeouts = arriving.waitedTicks = 0;
+      arriving.waitsSinceMs = nowMs;
     }
-    const { id, parts, open } = this.arriving;
-    if (message.id !== id || parts.has(message.part)) return nothing;
+    if (parts.has(message.part)) return nothing;
     parts.set(message.part, message.text);
-    open.delete(message.part);
-    if (message.sum !== undefined) this.arriving.last = { part: message.part, sum: message.sum };
-    this.arriving.idle = 0;
-    if (parts.size <= (this.arriving.last?.part ?? Infinity)) return { fetch: this.#more(this.arriving), state: null };
-    const text = wholeText(this.arriving);
+    window.arrived(message.part, nowMs);
+    if (message.sum !== undefined) {
+      arriving.last = { part: message.part, sum: message.sum };
+      window.endsAt(message.part);
+    }
+    if (parts.size <= (arriving.last?.part ?? Infinity)) return { fetch: nextFetch(arriving, nowMs), state: null };
+    const text = wholeText(arriving);
     this.arriving = null;
     return { fetch: null, state: text === null ? null : (JSON.parse(text) as Json) };
   }
 
-  #more(arriving: Arriving): StateFetch | null {
-    const { id, open, last } = arriving;
-    const asked: number[] = [];
-    const window = Math.min(WINDOW, 2 * arriving.parts.size);
-    for (; open.size < window && arriving.next < (last?.part ?? MAX_PARTS); arriving.next++) {
-      if (arriving.parts.has(arriving.next)) continue;
-      open.add(arriving.next);
-      asked.push(arriving.next);
-    }
-    return asked.length === 0 ? null : { id, parts: asked };
+  /** A transfer gives way to a newer state of its sender, or to another sender while its own is silent. */
+  #isReplacedBy(from: NodeId, id: string): boolean {
+    const { arriving } = this;
+    return arriving === null || (arriving.id !== id && (arriving.from === from || arriving.timeouts > 1));
   }
 
   /**
@@ -176,11 +188,36 @@ export class StateTransfer {
     if (this.offered !== null && ++this.offered.idle > IDLE_TICKS) this.offered = null;
     const { arriving } = this;
     if (arriving === null) return null;
-    if (++arriving.idle > IDLE_TICKS) this.arriving = null;
-    if (this.arriving === null || arriving.idle < 2) return null;
-    if (arriving.idle % 4 === 0 && other !== null) arriving.from = other;
-    return { to: arriving.from, fetch: { id: arriving.id, parts: [...arriving.open] } };
+    const { window } = arriving;
+    const { roundTrip } = window;
+    const nowMs = this.env.now?.() ?? 0;
+    // Until a round trip is known, only the ticks can back off.
+    const timeouts = roundTrip.smoothedMs === null ? roundTrip.timeouts : arriving.timeouts;
+    if (++arriving.waitedTicks < (PATIENCE_TICKS[Math.min(timeouts, PATIENCE_TICKS.length - 1)] ?? 0)) return null;
+    // Where the clock stands still, as in a recorded scenario, the ticks alone decide.
+    const waitedMs = nowMs - arriving.waitsSinceMs;
+    if (waitedMs > 0 && waitedMs < roundTrip.timeoutMs) return null;
+    if (++arriving.timeouts >= MAX_TIMEOUTS) {
+      this.arriving = null;
+      return null;
+    }
+    arriving.waitedTicks = 0;
+    arriving.waitsSinceMs = nowMs;
+    window.timedOut();
+    if (arriving.timeouts >= SWITCH_TIMEOUTS && other !== null) arriving.from = other;
+    const fetch = nextFetch(arriving, nowMs);
+    return fetch === null ? null : { to: arriving.from, fetch };
   }
+}
+
+function begun(from: NodeId, id: string, nowMs: number): Arriving {
+  const waits = { timeouts: 0, waitsSinceMs: nowMs, waitedTicks: 0 };
+  return { from, id, parts: new Map(), window: new FetchWindow(), last: null, ...waits };
+}
+
+function nextFetch({ id, parts, window, last }: Arriving, nowMs: number): StateFetch | null {
+  const asked = window.take(last?.part ?? MAX_PARTS, (part) => parts.has(part), nowMs);
+  return asked.length === 0 ? null : { id, parts: asked };
 }
 
 /** Null if it is damaged. */
