@@ -5,6 +5,7 @@
 // way, so their outcome is unknown until they are applied.
 
 import type { Command, CommandId, Json, NodeId } from './contract.ts';
+import { Forwards } from './forwards.ts';
 import { fieldsOf } from './kit/shape.ts';
 import { splitId } from './kv.ts';
 import type { Answer } from './kv.ts';
@@ -38,6 +39,7 @@ export class Clients {
   readonly #config: ReplicaConfig;
   readonly #ports: Ports;
   readonly #outbox: Outbox;
+  readonly #forwards: Forwards;
   readonly #waiting = new Map<CommandId, Waiting>();
   /** Commands that may still happen, though nobody waits for them here. */
   readonly #unsettled = new Set<CommandId>();
@@ -46,6 +48,17 @@ export class Clients {
     this.#config = config;
     this.#ports = ports;
     this.#outbox = outbox;
+    this.#forwards = new Forwards(ports, (to, command) => outbox.sendOwn(to, 'command', { again: command }));
+  }
+
+  /** Resends forwarded commands that are overdue. */
+  timer(): void {
+    this.#forwards.timer();
+  }
+
+  /** Whether the machine already has the command that this node has forwarded. */
+  hasForwarded(id: CommandId, origin: NodeId): boolean {
+    return this.#waiting.get(id)?.origins.has(origin) === true;
   }
 
   /** Returns whether the machine is to receive the command. A retry is passed on too: the first copy may be lost. */
@@ -67,7 +80,7 @@ export class Clients {
     }
     waiting.origins.add(origin);
     if (waiting.at === 'returning') waiting.at = 'machine';
-    // Only a client's own retry is forwarded again. Otherwise two nodes that take each other for the leader would send
+    // Only a client's own retry is passed on. Otherwise two nodes that take each other for the leader would send
     // a command back and forth for ever.
     else if (origin === null && waiting.at !== 'machine' && waiting.at !== 'parked') this.#forward(waiting, waiting.at);
     return waiting.at === 'machine';
@@ -83,6 +96,7 @@ export class Clients {
     const waiting = this.#waiting.get(id);
     if (waiting === undefined) return;
     waiting.origins.delete(null);
+    this.#forwards.cancel(id);
     if (waiting.origins.size > 0) return;
     this.#waiting.delete(id);
     if (waiting.mayHappen || waiting.at !== 'parked') this.#remember(id);
@@ -145,6 +159,7 @@ export class Clients {
       if (waiting.at === 'machine' || waiting.at === 'returning' || waiting.at === leader) continue;
       if (leader === this.#config.self) {
         waiting.at = 'returning';
+        this.#forwards.cancel(waiting.command.id);
         own.push(waiting.command);
       } else this.#forward(waiting, leader);
     }
@@ -171,6 +186,7 @@ export class Clients {
     waiting.at = leader;
     waiting.mayHappen = true;
     this.#outbox.sendOwn(leader, 'command', waiting.command);
+    if (waiting.origins.has(null)) this.#forwards.sent(leader, waiting.command);
   }
 
   /**
@@ -191,6 +207,8 @@ export class Clients {
 
   #answer(waiting: Waiting, reply: Reply): void {
     this.#waiting.delete(waiting.command.id);
+    if (reply.outcome === 'ok') this.#forwards.answered(waiting.command.id);
+    else this.#forwards.cancel(waiting.command.id);
     if (reply.outcome === 'unknown') this.#remember(waiting.command.id);
     for (const origin of waiting.origins) this.#tell(origin, waiting.command.id, reply);
   }

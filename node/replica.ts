@@ -8,8 +8,9 @@
 import { assert } from './assert.ts';
 import { Clients } from './clients.ts';
 import type { AnyProtocol, Command, CommandId, Env, Json, Machine, NodeId, Position, Status } from './contract.ts';
+import { FORWARD_TIMER } from './forwards.ts';
 import { jsonBytes } from './json-bytes.ts';
-import { commandOf } from './kit/shape.ts';
+import { commandOf, fieldsOf } from './kit/shape.ts';
 import { KeyValue } from './kv.ts';
 import { leads } from './leads.ts';
 import { changesMembers } from './options.ts';
@@ -143,7 +144,7 @@ export class Replica {
       } else if (!this.#started) continue;
       else if (input.type === 'message') this.#machine.message(input.from, input.message);
       else if (input.type === 'timer') {
-        if (this.#firing.delete(input.name)) this.#machine.timer(input.name);
+        if (this.#firing.delete(input.name)) this.#fire(input.name);
       } else if (input.type === 'transfer') {
         if (this.canHandOver) this.#machine.transferLeadership?.(input.to);
       } else if (this.#accept(input.command, input.from ?? null)) commands.push(input.command);
@@ -224,10 +225,18 @@ export class Replica {
     return answer === undefined;
   }
 
+  #fire(timer: string): void {
+    if (timer === FORWARD_TIMER) this.#clients.timer();
+    else this.#machine.timer(timer);
+  }
+
+  /** A resend of what has arrived is dropped, so that it cannot add to the load of a slow leader. */
   #forwarded(from: NodeId, body: Json): void {
-    const command = commandOf(body);
+    const again = fieldsOf(body)?.['again'];
+    const command = commandOf(again ?? body);
     if (command === null) this.counters.corrupt++;
-    else this.deliver({ type: 'command', command, from });
+    else if (again === undefined || !this.#clients.hasForwarded(command.id, from))
+      this.deliver({ type: 'command', command, from });
   }
 
   #observeStatus(): void {
