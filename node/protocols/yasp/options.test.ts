@@ -51,13 +51,13 @@ describe('options', () => {
   test('the extreme values are accepted, and a timeout of two round trips causes a warning', () => {
     for (const change of [
       { window: 1 },
-      { window: 4_096 },
+      { window: 32_768 },
       { interval: 0 },
       { interval: 1_000_000 },
       { timeoutMs: 205 },
     ])
       expect(problemsOf(change)).toEqual([]);
-    for (const change of [{ window: 4_097 }, { interval: 1_000_001 }]) expect(problemsOf(change)).toHaveLength(1);
+    for (const change of [{ window: 32_769 }, { interval: 1_000_001 }]) expect(problemsOf(change)).toHaveLength(1);
     expect(problemsOf({ timeoutMs: 204 })).toEqual([expect.stringMatching(/^warning timeoutMs 204 ms is no more/)]);
     const near = { ...facts, oneWayMs: {}, fsyncMs: 0 };
     expect([9, 10].map((timeoutMs) => resolve({ ...DEFAULTS, timeoutMs }, near).problems.length)).toEqual([1, 0]);
@@ -88,6 +88,55 @@ describe('options', () => {
     expect(claims({ ...DEFAULTS, variant: 'literal' })).toEqual(['validity']);
     expect(claims({ ...DEFAULTS, dataSize: 1_000 })).not.toContain('validity');
   });
+});
+
+describe('the load', () => {
+  const loaded = (ratePerSecond: number, commandBytes = 80): Facts => ({
+    ...facts,
+    load: { ratePerSecond, connections: null, commandBytes },
+  });
+
+  test("sizes interval and window of safe, while literal keeps the original's interval", () => {
+    const sizes = (change: Partial<Options>, given: Facts) => {
+      const { interval, window } = resolve({ ...DEFAULTS, ...change }, given).options;
+      return [interval, window];
+    };
+    expect([facts, loaded(10), loaded(1_000)].map((given) => sizes({}, given))).toEqual([
+      [100, 64],
+      [100, 64],
+      [552, 552],
+    ]);
+    expect(sizes({}, { ...facts, load: { ratePerSecond: null, connections: 50, commandBytes: 80 } })).toEqual([
+      300, 300,
+    ]);
+    expect(sizes({ interval: 0, window: 7 }, loaded(1_000))).toEqual([0, 7]);
+    expect(sizes({ variant: 'literal' }, loaded(1_000))[0]).toBe(100);
+  });
+
+  test.each<[Partial<Options>, Facts, RegExp]>([
+    [{ interval: 100 }, loaded(1_000), /^warning interval .* about 430 commands\/s at most .* load is 1000\/s/],
+    [{ window: 8 }, loaded(1_000), /^warning window with interval 552 and window 8/],
+    [{ interval: 0, window: 8 }, loaded(200), /^warning window .* about 190 commands\/s/],
+    [{ variant: 'literal' }, loaded(20), /^warning variant literal has one slot in flight/],
+    [{ variant: 'literal' }, { ...loaded(200), oneWayMs: {} }, /^warning interval literal fills 100 slots/],
+    [{ variant: 'literal' }, loaded(2, 16_000), /^warning variant literal sends its whole history .* about 8 s/],
+    [{ variant: 'literal' }, loaded(1), /^warning variant literal ends each round after 1000 ms .* up to 100 ms/],
+    [{ variant: 'literal' }, { ...loaded(2), oneWayMs: {}, loss: 0.01 }, /^warning variant literal never retransmits/],
+  ])('that %j cannot carry causes a warning', (change, given, warning) => {
+    expect(problemsOf(change, given)).toEqual([expect.stringMatching(warning)]);
+  });
+
+  test('that fits causes none', () => {
+    const near = { ...loaded(50), oneWayMs: {} };
+    expect([problemsOf({}, loaded(2_000)), problemsOf({ variant: 'literal' }, near)]).toEqual([[], []]);
+  });
+});
+
+test("the experiment's failure detection time is the timeout of safe, and literal says that it has none", () => {
+  const shared = { ...facts, failureDetectionMs: 700 };
+  const timeoutWith = (change: Partial<Options>) => resolve({ ...DEFAULTS, ...change }, shared).options.timeoutMs;
+  expect([{}, { timeoutMs: 300 }, { variant: 'literal' }].map(timeoutWith)).toEqual([700, 300, 1_000]);
+  expect(problemsOf({ variant: 'literal' }, shared)).toEqual([expect.stringContaining('literal detects no failures')]);
 });
 
 describe('quorums', () => {

@@ -4,6 +4,7 @@
 import type { Claim, Expected, ExpectedLoad, Facts, Leadership, NodeId } from '../../contract.ts';
 import { largestRoundTripMs, roundTripMs, withGroupCommit } from '../../kit/latency.ts';
 import { Problems, type Resolved } from '../../kit/problems.ts';
+import { checkLiteralCapacity, checkSafeCapacity, type Quorums, slotsForLoad } from './capacity.ts';
 
 export type Options = {
   /**
@@ -11,14 +12,18 @@ export type Options = {
    */
   readonly variant: string;
   /**
-   * How long a processor waits for anything. In `literal` it is the length of a round. 'auto' is six times the plan's
-   * largest round trip with a durable write, and at least 200; in `literal` it is 1,000.
+   * How long a processor waits for anything. In `literal` it is the length of a round. 'auto' is the experiment's
+   * failure detection time, or else six times the largest round trip with a durable write, and at least 200; in
+   * `literal` it is 1,000.
    */
   readonly timeoutMs: number | 'auto';
-  /** The most slots that a leader fills in its round. With 0 a leader stays until it fails (`safe` only). */
-  readonly interval: number;
-  /** For `safe`: the most slots proposed and not yet chosen. The original has 1. */
-  readonly window: number;
+  /**
+   * The most slots that a leader fills in its round. With 0 a leader stays until it fails (`safe` only). 'auto' is the
+   * original's 100, which `safe` raises if the load needs more.
+   */
+  readonly interval: number | 'auto';
+  /** For `safe`: the most slots proposed and not yet chosen. 'auto' is 64, or what the load needs. The original has 1. */
+  readonly window: number | 'auto';
   /** For `safe`: whom a leader asks first, `all` or a `quorum` of itself and the ranks below it (thrifty). */
   readonly bcpeers: string;
   /**
@@ -33,13 +38,17 @@ export type Options = {
 export const DEFAULTS: Options = {
   variant: 'safe',
   timeoutMs: 'auto',
-  interval: 100,
-  window: 64,
+  interval: 'auto',
+  window: 'auto',
   bcpeers: 'all',
   dataSize: null,
   stopAfterMs: null,
 };
 
+const ORIGINAL_INTERVAL = 100;
+const MAX_INTERVAL = 1_000_000;
+const MIN_AUTO_WINDOW = 64;
+const MAX_WINDOW = 32_768;
 const MIN_TIMEOUT_MS = 200;
 const BUSY_MS = 10;
 const LITERAL_TIMEOUT_MS = 1_000;
@@ -68,11 +77,42 @@ export function timeoutOf({ variant, timeoutMs }: Options): number {
   return variant === 'literal' ? LITERAL_TIMEOUT_MS : MIN_TIMEOUT_MS;
 }
 
+export const intervalOf = ({ interval }: Options): number => (interval === 'auto' ? ORIGINAL_INTERVAL : interval);
+export const windowOf = ({ window }: Options): number => (window === 'auto' ? MIN_AUTO_WINDOW : window);
+
+function quorumsOf({ variant, bcpeers }: Options, { members }: Facts): Quorums {
+  const isThrifty = variant === 'literal' || bcpeers === 'quorum';
+  return { targetsOf: (rank) => (isThrifty ? quorumBelow(members, rank) : members), size: quorumOf(members.length) };
+}
+
+/** Fills in `interval` and `window`, and warns if the result cannot carry the load. */
+function resolveSlots(options: Options, facts: Facts, problems: Problems): Options {
+  const quorums = quorumsOf(options, facts);
+  const needed = options.variant === 'literal' ? 0 : slotsForLoad(facts, quorums);
+  const sized = (given: number | 'auto', least: number, most: number) =>
+    given === 'auto' ? Math.min(most, Math.max(least, needed)) : given;
+  const interval = sized(options.interval, ORIGINAL_INTERVAL, MAX_INTERVAL);
+  const window = sized(options.window, MIN_AUTO_WINDOW, MAX_WINDOW);
+  if (options.variant === 'literal')
+    checkLiteralCapacity({ interval, timeoutMs: timeoutOf(options) }, facts, quorums, problems);
+  else checkSafeCapacity({ interval, window }, facts, quorums, problems);
+  return { ...options, interval, window };
+}
+
 function resolveTimeout(options: Options, facts: Facts, problems: Problems): number {
   const roundTrip = largestRoundTripMs(facts) + facts.fsyncMs;
   const automatic =
     options.variant === 'literal' ? LITERAL_TIMEOUT_MS : Math.max(MIN_TIMEOUT_MS, Math.ceil(ROUND_TRIPS * roundTrip));
-  const { timeoutMs } = options;
+  const sharedMs = options.timeoutMs === 'auto' ? (facts.failureDetectionMs ?? null) : null;
+  if (sharedMs !== null && options.variant === 'literal') {
+    problems.warn(
+      'variant',
+      `literal detects no failures, so the experiment's failure detection time does not apply: leaders change every ` +
+        `${automatic} ms (timeoutMs)`,
+    );
+    return automatic;
+  }
+  const timeoutMs = sharedMs ?? options.timeoutMs;
   if (timeoutMs === 'auto') return automatic;
   if (typeof timeoutMs !== 'number' || timeoutMs < 1) {
     problems.wrong('timeoutMs', 'auto or milliseconds from 1 on', timeoutMs);
@@ -94,13 +134,15 @@ export function resolve(options: Options, facts: Facts): Resolved<Options> {
   const problems = new Problems();
   const whole = (option: 'interval' | 'window' | 'dataSize' | 'stopAfterMs', least: number, most: number) => {
     const value = options[option];
+    const hasAuto = DEFAULTS[option] === 'auto';
+    if (hasAuto && value === 'auto') return;
     if (typeof value !== 'number' || !Number.isInteger(value) || value < least || value > most)
-      problems.wrong(option, `a whole number from ${least} to ${most}`, value);
+      problems.wrong(option, `a whole number from ${least} to ${most}${hasAuto ? ', or auto' : ''}`, value);
   };
   problems.oneOf('variant', ['safe', 'literal'], options.variant);
   problems.oneOf('bcpeers', ['all', 'quorum'], options.bcpeers);
-  whole('interval', options.variant === 'literal' ? 1 : 0, 1_000_000);
-  whole('window', 1, 4_096);
+  whole('interval', options.variant === 'literal' ? 1 : 0, MAX_INTERVAL);
+  whole('window', 1, MAX_WINDOW);
   if (options.dataSize !== null) whole('dataSize', 1, MAX_DATA_BYTES);
   if (options.stopAfterMs !== null) whole('stopAfterMs', 1, MAX_TEST_MS);
   if (facts.leader !== null && facts.leader !== facts.members[0])
@@ -109,7 +151,9 @@ export function resolve(options: Options, facts: Facts): Resolved<Options> {
       `cannot begin with ${facts.leader}: round 0 is led by ${facts.members[0] ?? 'the first node'}, each later ` +
         'one by the next node; pin no leader',
     );
-  return { options: { ...options, timeoutMs: resolveTimeout(options, facts, problems) }, problems: problems.all };
+  const timed = { ...options, timeoutMs: resolveTimeout(options, facts, problems) };
+  const isValid = problems.all.every(({ level }) => level !== 'error');
+  return { options: isValid ? resolveSlots(timed, facts, problems) : timed, problems: problems.all };
 }
 
 /** With `dataSize`, validity is not claimed: no client has asked for the data that leaders make. */

@@ -5,7 +5,7 @@
 import type { Command, Env, Json } from '../../../contract.ts';
 import { jsonBytes } from '../../../json-bytes.ts';
 import { traceInstance } from '../data.ts';
-import type { Options } from '../options.ts';
+import { intervalOf, type Options } from '../options.ts';
 import type { Instance } from './messages.ts';
 
 /** Space for the fields around a history. */
@@ -40,7 +40,7 @@ export class ConsensusHandler {
     this.proposing.delete(slot);
     this.committedSlots.add(slot);
     this.env.commit(command, {
-      epoch: Math.floor(slot / this.env.options.interval),
+      epoch: Math.floor(slot / intervalOf(this.env.options)),
       slot: this.committed.push({ slot, command }),
     });
     if (this.env.options.dataSize !== null) traceInstance(this.env, 'commit', command, slot);

@@ -3,7 +3,7 @@
 // next tick.
 
 import type { Env, Json } from '../../../contract.ts';
-import type { Options } from '../options.ts';
+import { intervalOf, type Options } from '../options.ts';
 import { Channel, type Envelope } from './channel.ts';
 import type { ConsensusHandler } from './consensus-handler.ts';
 import type { History, Read } from './messages.ts';
@@ -47,7 +47,7 @@ export class FollowerHandler {
 
   handle({ from, message }: Envelope): void {
     const { round, seq, consensus } = this;
-    const slot = round * this.env.options.interval + seq;
+    const slot = round * intervalOf(this.env.options) + seq;
     // Further parts of a long history are asked for while this handler already waits for impose.
     if (message.type === 'read' && (this.waitsFor === 'read' || this.waitsFor === 'impose')) this.gather(from, message);
     else if (message.type !== this.waitsFor) return;
@@ -62,7 +62,7 @@ export class FollowerHandler {
     } else if (message.type === 'commit') {
       consensus.commit(slot);
       this.seq++;
-      this.waitsFor = this.seq < this.env.options.interval ? 'propose' : null;
+      this.waitsFor = this.seq < intervalOf(this.env.options) ? 'propose' : null;
     }
   }
 

@@ -4,7 +4,7 @@
 
 import type { Command, Env, Json, NodeId } from '../../../contract.ts';
 import { madeCommand } from '../data.ts';
-import { type Options, quorumBelow, quorumOf } from '../options.ts';
+import { intervalOf, type Options, quorumBelow, quorumOf } from '../options.ts';
 import { Channel, type Envelope } from './channel.ts';
 import type { ConsensusHandler } from './consensus-handler.ts';
 import type { Ack, History, Instance } from './messages.ts';
@@ -111,8 +111,8 @@ export class LeaderHandler {
   /** Proposes the next slot. The original has only one slot in flight. */
   propose(): void {
     this.waitsFor = null;
-    const { interval, dataSize } = this.env.options;
-    if (this.seq >= interval) return;
+    const { dataSize } = this.env.options;
+    if (this.seq >= intervalOf(this.env.options)) return;
     const command =
       dataSize === null ? this.queue.shift() : madeCommand(this.env.self, this.round, this.seq, dataSize, this.env);
     if (command === undefined) {

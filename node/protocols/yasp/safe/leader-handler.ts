@@ -11,10 +11,11 @@
 // acceptance is durable. `commit` may leave early too, because a decision never changes.
 
 import type { Command, CommandId, Env, NodeId } from '../../../contract.ts';
+import { reportLimit } from '../../../kit/limits.ts';
 import { pagesOf } from '../../../kit/pages.ts';
 import { Votes } from '../../../kit/quorum.ts';
 import { madeCommand } from '../data.ts';
-import { type Options, quorumBelow, quorumOf, timeoutOf } from '../options.ts';
+import { intervalOf, type Options, quorumBelow, quorumOf, timeoutOf, windowOf } from '../options.ts';
 import type { ConsensusHandler } from './consensus-handler.ts';
 import type { FollowerHandler } from './follower-handler.ts';
 import { valueOf } from './messages.ts';
@@ -23,6 +24,7 @@ import { Returns } from './recovery.ts';
 
 type Flight = { readonly value: Value; readonly votes: Votes; chosen: boolean; sentMs: number };
 
+/** The queue holds this many commands, or a window if that is larger. */
 const MAX_QUEUED = 8192;
 
 export class LeaderHandler {
@@ -107,7 +109,8 @@ export class LeaderHandler {
   }
 
   offer(command: Command): void {
-    if (this.queue.size < MAX_QUEUED && !this.consensus.index.has(command.id)) this.queue.set(command.id, command);
+    const hasRoom = this.queue.size < Math.max(MAX_QUEUED, windowOf(this.env.options));
+    if (hasRoom && !this.consensus.index.has(command.id)) this.queue.set(command.id, command);
   }
 
   // Read and gather
@@ -209,21 +212,27 @@ export class LeaderHandler {
         this.taken(() => this.nextValue()),
       );
       if (this.flights.size === 0) this.onNothingInFlight();
+      else if (this.queue.size > 0 && !this.isFull && !this.closing) reportLimit(this.env, 'window');
     }
     if (this.endCause === 'round end') this.announce('commit', true);
     else if (this.announcedTo >= 0 && this.consensus.committed > this.announcedTo) this.announce('commit', false);
   }
 
+  get isFull(): boolean {
+    const interval = intervalOf(this.env.options);
+    return interval > 0 && this.seq >= interval;
+  }
+
   onNothingInFlight(): void {
     this.env.clearTimer('quorum');
-    const { interval, dataSize } = this.env.options;
-    const isFull = interval > 0 && this.seq >= interval && dataSize === null;
-    if (isFull || this.closing) this.endCause = 'round end';
+    if ((this.isFull && this.env.options.dataSize === null) || this.closing) this.endCause = 'round end';
+    // Some commands always wait for the next round. These would fill it.
+    if (this.isFull && this.queue.size >= this.seq) reportLimit(this.env, 'interval');
   }
 
   taken(next: () => Value | null): readonly Value[] {
     const values: Value[] = [];
-    while (this.flights.size < this.env.options.window) {
+    while (this.flights.size < windowOf(this.env.options)) {
       const value = next();
       if (value === null) break;
       this.flights.set(value.slot, { value, votes: new Votes(this.quorum), chosen: false, sentMs: this.env.now() });
@@ -245,8 +254,8 @@ export class LeaderHandler {
   }
 
   nextCommand(): Command | null {
-    const { interval, dataSize } = this.env.options;
-    if (this.closing || (interval > 0 && this.seq >= interval)) return null;
+    const { dataSize } = this.env.options;
+    if (this.closing || this.isFull) return null;
     for (const [id, command] of this.queue) {
       this.queue.delete(id);
       if (!this.consensus.index.has(id)) return command;

@@ -17,8 +17,9 @@
 // - Either the leader handler is active, or the follower handler waits for a leader.
 
 import type { Command, Env, Json, Machine, NodeId, Status } from '../../../contract.ts';
+import { reportLimit } from '../../../kit/limits.ts';
 import { pagesOf } from '../../../kit/pages.ts';
-import { type Options, timeoutOf } from '../options.ts';
+import { intervalOf, type Options, timeoutOf, windowOf } from '../options.ts';
 import { ConsensusHandler } from './consensus-handler.ts';
 import { FollowerHandler } from './follower-handler.ts';
 import { LeaderHandler } from './leader-handler.ts';
@@ -37,7 +38,7 @@ const TICKS = 4;
  */
 const FIRST_RETRY_TICKS = 3;
 const MAX_RETRY_TICKS = 24;
-/** The most uncommitted commands to forward to a leader without an interval. With one, the interval is the limit. */
+/** The most uncommitted commands to forward to a leader without an interval, unless its window is larger. */
 const MAX_FORWARDED = 2_048;
 
 export class SafeMachine implements Machine<Json, Entry> {
@@ -277,7 +278,9 @@ export class SafeMachine implements Machine<Json, Entry> {
     if (this.unsent.length === 0) return;
     if (this.leading.phase !== 'idle') for (const command of this.taken(Infinity)) this.leading.offer(command);
     else if (this.leader !== null) {
-      const commands = this.taken(this.env.options.interval || MAX_FORWARDED);
+      const interval = intervalOf(this.env.options);
+      const commands = this.taken(interval || Math.max(MAX_FORWARDED, windowOf(this.env.options)));
+      if (this.unsent.length > 0) reportLimit(this.env, interval === 0 ? 'window' : 'interval');
       for (const page of pagesOf(commands, this.env.maxMessageBytes))
         this.env.send(this.leader, { type: 'forward', commands: page });
     }
