@@ -9,6 +9,7 @@ import type { Check, LabEvent, Plan, Summary, Verdict, Workload } from './kinds.
 import { Measurement } from './metrics/measurement.ts';
 import { missedThresholds } from './metrics/thresholds.ts';
 import type { Swap } from './spool/spool.ts';
+import { durabilityOf, POWER_LOSS } from './systems/durability.ts';
 import { ATTACHED } from './systems/spec.ts';
 
 export type JudgeRegistry = {
@@ -75,7 +76,12 @@ export function judge(plan: Plan, registry: JudgeRegistry, older = false): Judge
         ...(certificate === undefined ? {} : { certificate }),
         ...(measured.machines === undefined ? {} : { machines: measured.machines }),
         verdicts,
-        ...(left.length === 0 ? {} : { notChecked: left.map(({ name }) => name) }),
+        ...(plan.system === undefined
+          ? {}
+          : {
+              notChecked: [...left.map(({ name }) => name), POWER_LOSS],
+              durability: durabilityOf({ plan, verdicts }),
+            }),
         missed: missedThresholds(plan.thresholds, measured.metrics),
       };
       return summary;

@@ -25,6 +25,7 @@ import type { Action, Aim } from './actions.ts';
 import type { PlotRequest } from './report/plots/request.ts';
 import type {
   AttributionSummary,
+  DurabilityVerdict,
   ExpectedRow,
   Figure,
   MachineRow,
@@ -443,8 +444,10 @@ export type Summary = {
   /** Absent: the run was not spread over machines. */
   readonly machines?: readonly MachineRow[];
   readonly verdicts: readonly Verdict[];
-  /** The checks that were left out, because they need what nodes report. Absent: none. */
+  /** The checks that were left out, because they need what nodes report, and `power-loss`. Absent: none. */
   readonly notChecked?: readonly string[];
+  /** Only for a third-party system, whose verdict `durability` is that after SIGKILL. */
+  readonly durability?: readonly DurabilityVerdict[];
   /** The thresholds that were missed. */
   readonly missed: readonly string[];
 };

@@ -230,6 +230,13 @@ export type Verdict = {
   readonly finding?: boolean;
 };
 
+/** Whether acknowledged writes of a third-party system survive one kind of failure of all its members. */
+export type DurabilityVerdict = {
+  readonly against: 'sigkill' | 'power-loss';
+  readonly outcome: 'ok' | 'violated' | 'unknown' | 'not-checked';
+  readonly because: string;
+};
+
 /** One of the machines over which a run was spread. */
 export type MachineRow = {
   readonly name: string;

@@ -13,6 +13,7 @@ import { usesAutocannon } from '../load/generators.ts';
 import type { Loop } from '../load/loop.ts';
 import { membersOf } from '../members.ts';
 import { isCarried } from '../systems/client-spec.ts';
+import { notInjected } from '../systems/not-injected.ts';
 import { clocksOf, isTrue, TRUE_CLOCK, wordsOfClocks } from './clocks.ts';
 import { wordsOfConditions } from './conditions.ts';
 import { fail } from './document.ts';
@@ -270,6 +271,7 @@ function planOf(
       ...warningsOfLimits(settings, request),
       ...(isShapedFor(system, request) || shaper === UNSHAPED ? [] : [UNDELAYED]),
       ...(system === undefined || environment.clocks.every(isTrue) ? [] : [TRUE_TIME]),
+      ...(system === undefined ? [] : notInjected(system, environment, runner)),
       ...warningsOfLoad(load, choice),
       ...resolved.warnings,
       ...warnings,

@@ -20,7 +20,7 @@ function planned(more: string, on: Pick<PlanRequest, 'runner' | 'shaper'>): Plan
     systems: [SYSTEM],
   });
   try {
-    return makePlans(experiment, { ...on, supports: new Set(['cut', 'limit']) })[0] as Plan;
+    return makePlans(experiment, { ...on, supports: new Set(['cut', 'limit', 'crash', 'restart']) })[0] as Plan;
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     return error.message;
@@ -44,4 +44,22 @@ test('its data is on the disk of the machine, so no container limits it', () => 
   expect(planned('limits: { disk: 5MiB }', { runner: 'docker', shaper: 'tc' })).toMatch(
     /^x\.yaml:4:17: limits\.disk: s has its data on the disk of the machine/,
   );
+});
+
+const NETNS = { runner: 'netns', shaper: 'tc' };
+
+test.each([
+  ['faults: [{ at: 4s, crash: all, disk: lose-unsynced, for: 1s }]', /^crash at 4s: disk: lose-unsynced is not inj/],
+  ['phases: [{ name: a, for: 3s, faults: [{ crash: n1, disk: lose-unsynced }] }]', /lose-unsynced is not injected/],
+  ['disk: { fsync: 20ms }', /^disk.fsync is not injected/],
+  ['disk: { compactAfter: 1MiB }\ncpu: { message: 1ms }', /^disk.compactAfter, cpu: not applied/],
+  ['network: { frame: 1400B, parity: 3% }', /^network.frame, network.parity: not applied/],
+  ['load: { path: udp, batch: 4, atFollower: redirect }', /^load.path, load.batch, load.atFollower: not applied/],
+  ['load: { retry: 1s }', /^load.retry: not applied/],
+])('what it does not get is said: %s', (asked, warning) => {
+  expect((planned(asked, NETNS) as Plan).warnings).toContainEqual(expect.stringMatching(warning));
+});
+
+test('a plain crash asks for nothing that it does not get', () => {
+  expect((planned('faults: [{ at: 4s, crash: all, for: 1s }]', NETNS) as Plan).warnings).toEqual([]);
 });

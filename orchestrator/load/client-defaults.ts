@@ -78,6 +78,8 @@ function warningsOf({ load, schedule }: Plan, given: Variant, own: Commit, all: 
   }
   if ((own.expectedMs ?? 0) > load.retryMs)
     return [`clients retry after ${inSeconds(load.retryMs)}, but ${healthy}: raise load.retry, or leave it out`];
+  if (own.isSystem && (given.settings.load.retry ?? Infinity) < load.timeoutMs)
+    return ['load.retry: not applied to a third-party system, which cannot deduplicate a request'];
   if (schedule.length === 0 || own.isSystem || load.retryMs >= load.timeoutMs) return [];
   const systems = all.filter(({ isSystem }) => isSystem).map(({ label }) => label);
   if (systems.length === 0) return [];

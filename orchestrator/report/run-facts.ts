@@ -4,6 +4,7 @@
 import { duration } from '../format/figures.ts';
 import { type Group, valueOf } from '../format/groups.ts';
 import type { ExpectedRow, RunLeader } from '../kinds.ts';
+import { POWER_LOSS } from '../systems/durability.ts';
 
 /** A better place for the leader is named where it saves so much; in a LAN, less is noise. */
 const WORTH_MOVING = { share: 0.05, ms: 5 };
@@ -75,7 +76,8 @@ export function rowName({ region, operation }: Pick<ExpectedRow, 'region' | 'ope
   return operation === undefined ? region : `${region} ${operation}s`;
 }
 
-/** left: the names of checks. */
+/** left: the names of checks. Durability has a line of its own, with its own reasons. */
 export function notCheckedInWords(left: readonly string[]): string {
-  return `not checked, because it needs what nodes report of themselves: ${left.join(', ')}`;
+  const names = left.filter((name) => name !== 'durability' && name !== POWER_LOSS);
+  return `not checked, because it needs what nodes report of themselves: ${names.join(', ')}`;
 }

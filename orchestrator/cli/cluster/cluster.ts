@@ -145,6 +145,7 @@ function createFolder(out: string, name: string): string {
 function announce({ plan }: HeldCluster, { json, cluster, on }: ClusterFlags, folder: string): void {
   if (on === 'docker' && plan.system === undefined)
     toStderr(`the addresses that lab status shows take the bearer token in ${join(folder, TOKEN_FILE)}\n`);
+  if (plan.system !== undefined) for (const warning of plan.warnings) toStderr(`warning: ${warning}\n`);
   const { label: protocol, network } = plan;
   if (json) {
     const nodes = plan.nodes.map(({ id, region }) => ({ id, region }));

@@ -9,6 +9,7 @@ import { wrapped } from '../../format/text.ts';
 import { exitCodeOf } from '../../judge.ts';
 import type { Plan, Runner, Summary } from '../../kinds.ts';
 import type { ExperimentSummary } from '../../report/experiment-summary.ts';
+import { renderDurability } from '../../report/terminal/durability-lines.ts';
 import { renderNotes } from '../../report/terminal/run-notes.ts';
 import { isPassed, outcomeOf, setTable } from '../../report/terminal/set-table.ts';
 import type { Plugins } from '../../runners/plugins/load.ts';
@@ -175,5 +176,8 @@ function textBelow(ran: readonly Ran[], leftOut: readonly LeftOut[]): string {
   const left = [...reasons].map(
     ([reason, labels]) => `${wrapped(`left out ${labels.join(', ')} of ${reason}`, width)}\n`,
   );
-  return [...broken, ...(left.length === 0 ? [] : ['\n', ...left])].join('');
+  const all = ran.flatMap(({ document }) => document.summaries);
+  const durability = renderDurability(all, width);
+  const safety = durability === '' ? [] : [`\n${durability}\n`];
+  return [...broken, ...safety, ...(left.length === 0 ? [] : ['\n', ...left])].join('');
 }

@@ -5,6 +5,7 @@ import { wrapped } from '../../format/text.ts';
 import type { Plan, Summary } from '../../kinds.ts';
 import { renderAgreement } from '../../report/agreement/agreement.ts';
 import { renderPhases } from '../../report/phases.ts';
+import { renderDurability } from '../../report/terminal/durability-lines.ts';
 import { renderDetails, renderPredictions } from '../../report/terminal/run-details.ts';
 import { renderNotes } from '../../report/terminal/run-notes.ts';
 import { sentencesOf } from '../../report/terminal/run-sentences.ts';
@@ -34,7 +35,7 @@ export function textBelow(summaries: readonly Summary[], details: boolean): stri
   return [
     renderPhases(summaries),
     sentences.join('\n'),
-    renderNotes(summaries, width),
+    [renderNotes(summaries, width), renderDurability(summaries, width)].filter((text) => text !== '').join('\n'),
     renderPredictions(summaries),
     ...(details ? [renderDetails(summaries, width), renderAgreement(summaries)] : []),
   ]

@@ -50,8 +50,16 @@ export class ClusterPlanner {
   /** words: as typed after `lab fault`. */
   fault(words: readonly string[]): Plan['schedule'] {
     try {
-      const document = withFaults(this.#document, [readFaultWords(words)], [`lab fault ${words.join(' ')}`]);
-      return this.#plan(document, `1.${this.#faults++}`).schedule;
+      const asked = readFaultWords(words);
+      const document = withFaults(this.#document, [asked], [`lab fault ${words.join(' ')}`]);
+      const { schedule, system } = this.#plan(document, `1.${this.#faults++}`);
+      if (system !== undefined && asked['disk'] === 'lose-unsynced')
+        throw new LabError(
+          'not-supported',
+          `the lab cannot drop the unsynced writes of ${system.name}`,
+          'leave disk out: the crash is then SIGKILL, which they survive in the page cache',
+        );
+      return schedule;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       // The user typed only one fault, and its name is in the origin.

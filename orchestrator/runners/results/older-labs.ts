@@ -4,6 +4,7 @@
 import { isSeparateSign } from '../../format/legacy-reasons.ts';
 import { reasonsOf } from '../../format/reasons.ts';
 import type { Outage, Summary } from '../../kinds.ts';
+import { POWER_LOSS } from '../../systems/durability.ts';
 
 /** Whether a lab up to release 0.1.0 wrote this summary. */
 export function isOlder({ silentNodes }: Summary): boolean {
@@ -47,10 +48,17 @@ function withSigns(again: Summary, { baseline, certificate }: Summary): Summary 
   };
 }
 
+/** Earlier labs had one verdict on the durability of a third-party system. */
+function withOneDurability(made: Summary, recorded: Summary): Summary {
+  if (recorded.durability !== undefined || made.notChecked === undefined) return made;
+  const { durability: _, ...earlier } = made;
+  return { ...earlier, notChecked: made.notChecked.filter((name) => name !== POWER_LOSS) };
+}
+
 /** made: from the events of the run. */
 export function asRecorded(made: Summary, recorded: Summary): Summary {
   const metrics = Object.fromEntries(Object.entries(made.metrics).filter(([name]) => name in recorded.metrics));
-  const coded = recorded.reasons === undefined ? withoutCodes(made, recorded) : made;
+  const coded = withOneDurability(recorded.reasons === undefined ? withoutCodes(made, recorded) : made, recorded);
   const again = { ...(hasSigns(recorded) ? withSigns(coded, recorded) : coded), metrics };
   if (!isOlder(recorded)) return again;
   const { silentNodes: _, leader, ...known } = again;

@@ -70,7 +70,8 @@ test('one that keeps nothing on its disk is not restarted when its file says so'
   // Exit code 2 means that the machine was too busy to measure. After a restart the keys would be lost, which is 1.
   expect([0, 2], stderr).toContain(code);
   const { summaries } = JSON.parse(stdout) as { readonly summaries: readonly Summary[] };
-  expect(summaries[0]?.notChecked).toContain('durability');
+  expect(summaries[0]?.notChecked).toEqual(expect.arrayContaining(['durability', 'power-loss']));
+  expect(summaries[0]?.durability?.map(({ outcome }) => outcome)).toEqual(['not-checked', 'not-checked']);
 });
 
 test.each([

@@ -6,6 +6,7 @@ import { doubtsAbout, toldOnce } from '../../../format/doubts.ts';
 import { invalidInWords, reasonsOf } from '../../../format/reasons.ts';
 import { isViolation } from '../../../judge.ts';
 import type { Summary, Verdict } from '../../../kinds.ts';
+import { durabilityInWords } from '../../../systems/durability.ts';
 import { formatNumber } from '../../charts/scale.ts';
 import { html, type Html } from '../../html/html.ts';
 import { section, type Section } from '../../html/section.ts';
@@ -40,7 +41,7 @@ function evidence(value: Json | undefined): Html | null {
   return html`<details><summary>evidence</summary><pre>${text}</pre></details>`;
 }
 
-/** A list, since the sentences are long and have to be read on a phone too. Returns null where every check passed. */
+/** A list, since the sentences are long and have to be read on a phone too. Null where there is nothing to list. */
 export function violations(groups: readonly RunGroup[]): Section | null {
   const items = judged(groups, ({ valid }) => valid !== true).map(
     ({
@@ -49,6 +50,10 @@ export function violations(groups: readonly RunGroup[]): Section | null {
     }) => html`<li>${run} · ${verdict.check}: <b class="${isViolation(verdict) ? 'void' : 'unclaimed'}">\
 ${outcomeOf(verdict)}</b><br>${verdict.because}${evidence(verdict.witness)}</li>`,
   );
+  for (const group of groups) {
+    const durability = durabilityInWords(group.runs.map(({ summary }) => summary));
+    if (durability !== null) items.push(html`<li>${titleOf(group, null)} · ${durability}</li>`);
+  }
   return section({ title: 'Safety' }, items.length === 0 ? null : html`<ul class="verdicts">${items}</ul>`);
 }
 
