@@ -7,7 +7,10 @@ import { durabilityInWords, durabilityOf } from './durability.ts';
 
 function runOf(valid: boolean | 'unknown' | null, plan: object = {}): Summary {
   const verdicts = valid === null ? [] : [{ check: 'durability', claim: 'durability', valid, because: 'read back' }];
-  return { plan: { label: 'etcd', runner: 'netns', system: {}, schedule: [], nodes: [], ...plan }, verdicts } as unknown as Summary;
+  return {
+    plan: { label: 'etcd', runner: 'netns', system: {}, schedule: [], nodes: [], ...plan },
+    verdicts,
+  } as unknown as Summary;
 }
 
 test.each([
