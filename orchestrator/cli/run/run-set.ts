@@ -72,6 +72,7 @@ export async function runSet({ folder, names, plugins, given, stop }: Asked): Pr
   const results = createResultsFolder(flags.out, folder.replace(/\/+$/, '').replace(/^.*\//, ''));
   const setting = {
     registry,
+    plugins: flags.plugin,
     sinks: chosenSinks(flags, registry),
     environment: await readEnvironment(plugins.modules),
     stop,

@@ -68,6 +68,7 @@ export async function runExperiment(targets: readonly string[], given: RunFlags,
   const setting: RunSetting = {
     results,
     registry,
+    plugins: given.plugin,
     sinks,
     environment,
     stop,

@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import type { Summary } from '../../kinds.ts';
 import { type ExperimentSummary, summarizeExperiment } from '../../report/experiment-summary.ts';
 import { EXPERIMENT_FILE } from '../../runners/results/read-run.ts';
-import { runFolder, writeJson } from './run-plans.ts';
+import { runFolder, writeJson } from './run-plan.ts';
 
 export function saveExperiment(name: string, results: string, summaries: readonly Summary[]): ExperimentSummary {
   const runs = new Map(summaries.map((summary) => [basename(runFolder(results, summary.plan)), summary]));

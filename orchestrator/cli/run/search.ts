@@ -28,7 +28,7 @@ import type { Stop } from '../shared/flags.ts';
 import { printJson, saveFile } from '../shared/output.ts';
 import { openPage, PAGE } from '../shared/report-page.ts';
 import { terminalColumns, toStderr, toStdout } from '../shared/terminal.ts';
-import { runFolder, writeJson } from './run-plans.ts';
+import { runFolder, writeJson } from './run-plan.ts';
 
 /** A runner, and how plans are made for it. */
 export type SearchOn = { readonly runner: Runner; readonly request: PlanRequest };

@@ -10,8 +10,9 @@ export type Report = (text: string, share: number) => void;
 export type Step = { readonly title: string; readonly run: (report: Report) => Promise<void> };
 
 const LINE_EACH_MS = 10_000;
+const BRIEF_LINE_EACH_MS = 30_000;
 
-/** brief: a step that ends within seconds prints no line. */
+/** brief: a step that ends within half a minute prints no line. */
 export async function showProgress(steps: readonly Step[], live: boolean, brief = false): Promise<void> {
   if (live) await showLive(steps);
   else for (const step of steps) await step.run(printLines(step.title, brief));
@@ -50,7 +51,8 @@ function printLines(title: string, brief: boolean): Report {
   let lastPhase = '';
   return (text, share) => {
     const [phase = ''] = text.split(':');
-    if ((brief || phase === lastPhase) && performance.now() - lastMs < LINE_EACH_MS) return;
+    if ((brief || phase === lastPhase) && performance.now() - lastMs < (brief ? BRIEF_LINE_EACH_MS : LINE_EACH_MS))
+      return;
     [lastMs, lastPhase] = [performance.now(), phase];
     toStderr(`${title} … ${percent(share)} (${text})\n`);
   };

@@ -9,7 +9,7 @@ import { type Child, startChild } from './children.ts';
 const PROCESS_BYTES = 512 * 2 ** 20;
 
 /** The memory of the machine, or of the container. */
-function memoryBytes(): number {
+export function memoryBytes(): number {
   return Math.min(totalmem(), process.constrainedMemory() || Infinity);
 }
 

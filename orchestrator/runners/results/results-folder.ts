@@ -38,9 +38,9 @@ export function createResultsFolder(out: string, experiment: string): string {
 }
 
 /** Runs what writes into the new folder of a run. If somebody removes it meanwhile, that is the error. */
-export async function runInFolder(folder: string, run: () => Promise<void>): Promise<void> {
-  const failure = await run().then(
-    () => null,
+export async function runInFolder<T>(folder: string, run: () => Promise<T>): Promise<T> {
+  const ended = await run().then(
+    (value) => ({ value }),
     (error: unknown) => ({ error }),
   );
   // It is the first file of every run.
@@ -48,9 +48,10 @@ export async function runInFolder(folder: string, run: () => Promise<void>): Pro
     // The processes of the run may have made parts of it again, and with it the folder of all runs.
     rmSync(folder, { recursive: true, force: true });
     if (existsSync(dirname(folder)) && readdirSync(dirname(folder)).length === 0) rmdirSync(dirname(folder));
-    throw removedError(folder, failure?.error);
+    throw removedError(folder, 'error' in ended ? ended.error : undefined);
   }
-  if (failure !== null) throw shortageOf(failure.error, folder) ?? failure.error;
+  if ('error' in ended) throw shortageOf(ended.error, folder) ?? ended.error;
+  return ended.value;
 }
 
 export function removedError(path: string, cause?: unknown): LabError {

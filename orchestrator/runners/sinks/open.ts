@@ -1,8 +1,11 @@
 // Opens the sinks of a run. The files must not fail. Any other sink that fails is left out from then on, with a
 // warning, since it only holds a copy.
 
+import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { LabError } from '../../errors.ts';
 import type { LabEvent, OpenSink, Plan, Sink, Summary } from '../../kinds.ts';
+import { readEvents } from '../run/event-file.ts';
 import { files } from './files.ts';
 
 type OpenSinks = {
@@ -25,6 +28,48 @@ export async function openSinks(
   begun: (view: string) => void = () => undefined,
 ): Promise<OpenSinks> {
   const kept = await files.open(plan, folder);
+  const others = await openCopies(copies, plan, folder, warn, begun);
+  return {
+    ...others,
+    write(event) {
+      kept.write(event);
+      others.write(event);
+    },
+    async close(summary) {
+      await kept.close(summary);
+      await others.close(summary);
+    },
+  };
+}
+
+/** Events between two waits for a sink that is behind. */
+const EVENTS_PER_WAIT = 5_000;
+
+/** Gives the sinks a run that has ended, from its folder. Returns where they show it. */
+export async function copyRun(
+  copies: readonly Sink[],
+  summary: Summary,
+  folder: string,
+  warn: (text: string) => void,
+): Promise<readonly View[]> {
+  if (copies.length === 0) return [];
+  const sinks = await openCopies(copies, summary.plan, folder, warn, () => undefined);
+  let count = 0;
+  for (const event of readEvents(join(folder, 'events.ndjson'))) {
+    sinks.write(event);
+    if (++count % EVENTS_PER_WAIT === 0) await sinks.ready();
+  }
+  await sinks.close(summary);
+  return sinks.views();
+}
+
+async function openCopies(
+  copies: readonly Sink[],
+  plan: Plan,
+  folder: string,
+  warn: (text: string) => void,
+  begun: (view: string) => void,
+): Promise<OpenSinks & { readonly ready: () => Promise<void> }> {
   const open = new Map<string, OpenSink>();
   const failed = (name: string, error: unknown): void => {
     open.delete(name);
@@ -66,13 +111,15 @@ export async function openSinks(
   };
   return {
     write(event) {
-      kept.write(event);
       all((copy) => copy.write(event));
     },
     live: [...open.values()].some((copy) => copy.live !== undefined) ? live : undefined,
     async close(summary) {
-      await kept.close(summary);
       for (const [name, copy] of open) await copy.close(summary).catch((error: unknown) => failed(name, error));
+    },
+    async ready() {
+      await nextTurn();
+      for (const [name, copy] of open) await copy.ready?.().catch((error: unknown) => failed(name, error));
     },
     views: () => viewsBy('view'),
   };
