@@ -92,7 +92,7 @@ export type Plan = {
   readonly links: LinkMatrix;
   /** How the links change over time without any fault. entries: what it was made of, in words. */
   readonly linkSchedule?: { readonly entries: readonly string[]; readonly tracks: readonly LinkTrack[] };
-  /** conditions: network.rtt, loss, jitter, bandwidth and clocks in words; absent: the experiment sets none. */
+  /** conditions: network.rtt, loss, jitter, bandwidth, clocks and failureDetection in words; absent: none is set. */
   readonly network: { readonly profile: string; readonly source: string; readonly conditions?: string };
   readonly maxMessageBytes: number;
   readonly frameBytes: number;
@@ -176,6 +176,8 @@ export type Plan = {
   }[];
   /** What the experiment expects, in the unit of each figure. violated.CLAIM is a percentage of the repetitions. */
   readonly predictions?: readonly { readonly figure: string; readonly value: number }[];
+  /** What the experiment asks for, and this run does not get. network: the links between the members of a system. */
+  readonly unapplied?: readonly ('network' | 'clocks' | 'disk.fsync' | 'failureDetection')[];
   /** What the user should know before the run. */
   readonly warnings: readonly string[];
 };

@@ -2,8 +2,8 @@ system: etcd
 summary: the key-value store of Kubernetes, which runs on Raft
 # Its documentation asks for a heartbeat of about one round trip, and for an election timeout of ten.
 options:
-  heartbeat: "{max(rtt, 100)}"
-  election: "{max(rtt*10, 1000)}"
+  heartbeat: "{max(round(failureDetection*0.1), 1) or max(rtt, 100)}"
+  election: "{round(failureDetection) or max(rtt*10, 1000)}"
 members: "{id}=http://{address}:2380"
 start: >-
   etcd --name {id} --data-dir {data}/etcd --initial-cluster {members}

@@ -1,5 +1,6 @@
 system: nats
 summary: a key-value bucket of NATS JetStream, which keeps it by Raft
+# Its Raft timeouts are constants of the program, so failureDetection cannot change them.
 members: "nats://{address}:6222"
 # A member that dialled all others would take most of a minute to find them.
 start: >-

@@ -1,7 +1,8 @@
 system: zookeeper
 summary: Apache's coordination service, which orders writes by its own protocol, Zab
 options:
-  tick: 2000                              # ms; a member that is silent for 5 ticks has left
+  # In ms. A member that is silent for 5 ticks has left.
+  tick: "{max(round(failureDetection*0.2), 1) or 2000}"
 members: { each: "server.{n}={address}:2888:3888", join: "\n" }
 files:
   "{data}/myid": "{n}"
@@ -9,6 +10,7 @@ files:
     tickTime={tick}
     initLimit=10
     syncLimit=5
+    maxSessionTimeout={max(tick*20, 40000)}
     dataDir={data}
     clientPort=2181
     clientPortAddress={address}

@@ -42,6 +42,8 @@ export type Environment = {
   readonly links: LinkMatrix;
   readonly linkSchedule: Plan['linkSchedule'];
   readonly settleMs: number;
+  /** What a third-party system does not get of all this (unapplied.ts). */
+  readonly unapplied?: Plan['unapplied'];
 };
 
 /** The members, then the spares. */

@@ -110,7 +110,7 @@ export function checkBurst(link: Link, document: ExperimentDocument, path: Path)
   }
 }
 
-function doesNothing(link: Link): boolean {
+export function doesNothing(link: Link): boolean {
   return (
     link.delayMs === 0 &&
     link.jitterMs === 0 &&

@@ -12,9 +12,9 @@ import { planWithClientDefaults } from '../load/client-defaults.ts';
 import { usesAutocannon } from '../load/generators.ts';
 import type { Loop } from '../load/loop.ts';
 import { membersOf } from '../members.ts';
-import { isCarried } from '../systems/client-spec.ts';
 import { notInjected } from '../systems/not-injected.ts';
-import { clocksOf, isTrue, TRUE_CLOCK, wordsOfClocks } from './clocks.ts';
+import { ATTACHED } from '../systems/spec.ts';
+import { clocksOf, TRUE_CLOCK, wordsOfClocks } from './clocks.ts';
 import { wordsOfConditions } from './conditions.ts';
 import { fail } from './document.ts';
 import { environmentOf } from './environment.ts';
@@ -29,6 +29,7 @@ import { predictionsFor } from './predictions.ts';
 import { resolveOptions, SIMULATED_FSYNC_MS } from './protocol-options.ts';
 import type { ResolvedOptions } from './protocol-options.ts';
 import { checkSystem } from './system-choice.ts';
+import { environmentFor, isShapedFor } from './unapplied.ts';
 
 export type PlanRequest = {
   readonly runner: string;
@@ -59,6 +60,8 @@ const DETAILED_RATE_PER_SECOND = 1000;
 const UNDELAYED =
   'links in user space delay only what clients send: members of a system meet no delay, no loss and no cut';
 const TRUE_TIME = 'clocks: not applied, because a third-party system reads the clock of the machine';
+const OWN_TIMEOUTS = 'failureDetection: not applied, because its timeouts are fixed or set by an option';
+const DETECTION = 'failureDetection' as const;
 const MAX_SESSIONS = 1_000_000;
 const MAX_PLANS = 10_000;
 
@@ -164,20 +167,19 @@ function namesOf(
   };
 }
 
-/** Only a kernel delays what programs of others send, unless the lab carries it. */
-function isShapedFor(system: Choice['system'], { runner, shaper }: PlanRequest): boolean {
-  return (
-    system === undefined ||
-    isCarried(system.client) ||
-    (runner !== 'local' && shaper !== 'userspace' && shaper !== UNSHAPED)
-  );
-}
-
-function networkOf({ system }: Choice, environment: Environment, request: PlanRequest): Plan['network'] {
+function networkOf(
+  { system }: Choice,
+  { ignoresDetection }: ResolvedOptions,
+  environment: Environment,
+  request: PlanRequest,
+): Plan['network'] {
   const { profile, settings, nodes } = environment;
   const conditions = [
-    ...(isShapedFor(system, request) ? wordsOfConditions(settings.network, nodes) : []),
+    ...(isShapedFor(system, request) && request.runner !== ATTACHED ? wordsOfConditions(settings.network, nodes) : []),
     ...(system === undefined ? wordsOfClocks(settings.clocks) : []),
+    ...(settings.failureDetection === undefined || ignoresDetection
+      ? []
+      : [`failure detection ${settings.failureDetection} ms`]),
   ].join('; ');
   return { profile: profile.name, source: sourceOf(profile), ...(conditions === '' ? {} : { conditions }) };
 }
@@ -219,7 +221,8 @@ function planOf(
   const { runner, shaper, time } = request;
   const { schedule, warnings } = faultsOf(choice, resolved, environment, run, experiment.registry);
   const { system } = choice;
-  const clocks = system === undefined ? clocksOf(environment, seed) : [];
+  const clocks = clocksOf(environment, seed);
+  const unapplied = [...(environment.unapplied ?? []), ...(resolved.ignoresDetection ? [DETECTION] : [])];
   const peak = peakFactor(schedule);
   const load = loadOf(environment, peak);
   const simulated = runner === 'sim';
@@ -248,7 +251,7 @@ function planOf(
     ...(resolved.restartable ? {} : { restartable: false }),
     links,
     ...(linkSchedule === undefined ? {} : { linkSchedule }),
-    network: networkOf(choice, environment, request),
+    network: networkOf(choice, resolved, environment, request),
     maxMessageBytes: settings.network.message,
     frameBytes: settings.network.frame,
     ...(system === undefined ? parityOf(environment) : {}),
@@ -266,11 +269,13 @@ function planOf(
     schedule,
     thresholds: settings.thresholds,
     ...predictionsFor(settings.predictions, choice.label),
+    ...(unapplied.length === 0 ? {} : { unapplied }),
     warnings: [
       ...environment.remarks,
       ...warningsOfLimits(settings, request),
       ...(isShapedFor(system, request) || shaper === UNSHAPED ? [] : [UNDELAYED]),
-      ...(system === undefined || environment.clocks.every(isTrue) ? [] : [TRUE_TIME]),
+      ...(unapplied.includes('clocks') ? [TRUE_TIME] : []),
+      ...(resolved.ignoresDetection ? [OWN_TIMEOUTS] : []),
       ...(system === undefined ? [] : notInjected(system, environment, runner)),
       ...warningsOfLoad(load, choice),
       ...resolved.warnings,
@@ -301,7 +306,8 @@ export function makePlansAsGiven(experiment: Experiment, request: PlanRequest): 
     const base = request.seed ?? String(settings.run.seed ?? '1');
     const draws = settings.leader === null && request.leader !== ELECTED;
     const choices = settings.protocols.flatMap((choice) =>
-      environments.map(({ environment, loop }) => {
+      environments.map(({ environment: asked, loop }) => {
+        const environment = environmentFor(choice, asked, request);
         const drawn = draws ? drawLeader(base, membersOf(environment)) : null;
         return { choice, environment, loop, resolved: resolveOptions(choice, environment, experiment, drawn) };
       }),

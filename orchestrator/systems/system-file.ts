@@ -7,7 +7,7 @@ import { MAX_NODES, NAME } from '../experiment/schema.ts';
 import { parseWritten, section } from '../experiment/sections.ts';
 import { shown } from '../units.ts';
 import { clientSchema } from './client-spec.ts';
-import { filled, wordsOf } from './placeholders.ts';
+import { filled, type Values, wordsOf } from './placeholders.ts';
 import type { SystemSpec } from './spec.ts';
 
 const text = z.string().min(1);
@@ -125,13 +125,15 @@ function checkPlaceholders(document: ExperimentDocument, spec: Omit<SystemSpec, 
   const taken = Object.keys(options).find((name) => Object.hasOwn({ ...OF_MEMBER, ...OF_OTHERS, ...OWN }, name));
   if (taken !== undefined)
     fail(document, ['options', taken], `${taken} is a placeholder of the lab`, 'choose another name', true);
-  const check = (template: string, path: readonly string[], known: { readonly [name: string]: string | number }) =>
+  const check = (template: string, path: readonly string[], known: Values) =>
     filled(template, known, (placeholder) =>
       fail(
         document,
         path,
         `there is no placeholder ${placeholder}`,
-        `it has: ${Object.keys(known).join(', ')}; {rtt*10} and {max(rtt, 100)} count`,
+        placeholder.includes('failureDetection')
+          ? 'use it under options, with a default: timeout: "{failureDetection or 1000}"'
+          : `it has: ${Object.keys(known).join(', ')}; {rtt*10} and {max(rtt, 100)} count`,
       ),
     );
   const all = { ...OF_MEMBER, ...OF_OTHERS, ...options };
@@ -141,7 +143,7 @@ function checkPlaceholders(document: ExperimentDocument, spec: Omit<SystemSpec, 
   for (const [name, value] of Object.entries(spec.env)) check(value, ['env', name], all);
   check(spec.members.each, ['members'], { ...OF_MEMBER, ...options });
   for (const [name, value] of Object.entries(spec.options))
-    check(String(value), ['options', name], { rtt: OF_MEMBER.rtt, size: OF_MEMBER.size });
+    check(String(value), ['options', name], { rtt: OF_MEMBER.rtt, size: OF_MEMBER.size, failureDetection: null });
 }
 
 /** Options that every system has: another program than the one that `start` names, and another image. */

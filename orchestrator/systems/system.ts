@@ -38,7 +38,11 @@ export function systemOf(spec: SystemSpec): System {
     readsDiffer: spec.reads !== 'majority',
     leadership: () => (tellsLeader ? 'stable' : 'none'),
     resolve(options: SystemOptions, facts) {
-      const values = { rtt: roundTripOf(facts), size: facts.members.length };
+      const values = {
+        rtt: roundTripOf(facts),
+        size: facts.members.length,
+        failureDetection: facts.failureDetectionMs ?? null,
+      };
       const numbers = computed.map(([name, template]) => {
         const given = options[name];
         const text = filled(String(template), values, (placeholder) => {

@@ -5,10 +5,10 @@ import { makePlans, type PlanRequest } from '../../experiment/plan.ts';
 import type { Search } from '../../experiment/search.ts';
 import type { Plan, Runner } from '../../kinds.ts';
 import { isVirtualTime } from '../../runners/virtual-time.ts';
-import { checkSearch, type SearchOn } from './search.ts';
+import { plansAtEnds, type SearchOn } from './search.ts';
 
 type PlanFlags = Pick<PlanRequest, 'seed' | 'repeat' | 'load'>;
-/** plans: for each runner; empty for a search, which makes its own. */
+/** plans: for each runner; for a search, which makes its own, those at both ends of its range. */
 type Planned = { readonly on: readonly SearchOn[]; readonly plans: readonly (readonly Plan[])[] };
 
 /** shapers: for each runner, in order. */
@@ -32,6 +32,5 @@ export function planOn(
     },
   }));
   if (search === null) return { on, plans: on.map(({ request }) => makePlans(experiment, request)) };
-  checkSearch({ experiment, search, on });
-  return { on, plans: [] };
+  return { on, plans: plansAtEnds({ experiment, search, on }) };
 }

@@ -21,6 +21,7 @@ import { printJson } from '../shared/output.ts';
 import { PAGE, writePage } from '../shared/report-page.ts';
 import { terminalColumns, toStderr, toStdout } from '../shared/terminal.ts';
 import { chosenRunners, chosenShapers, chosenSinks } from './choose.ts';
+import { checkConditions } from './equal-conditions.ts';
 import type { RunFlags } from './flag-types.ts';
 import { planOn } from './plans.ts';
 import { readExperiment } from './read-experiment.ts';
@@ -42,6 +43,7 @@ type Planned = {
   /** For each runner. */
   readonly plans: readonly (readonly Plan[])[];
   readonly leftOut: readonly LeftOut[];
+  readonly warnings: readonly string[];
 };
 /** page: null where no run has ended. */
 type Ran = { readonly document: Document; readonly page: string | null };
@@ -69,6 +71,7 @@ export async function runSet({ folder, names, plugins, given, stop }: Asked): Pr
   if (all.length === 0)
     throw new LabError('not-supported', `nothing of ${folder} can run: ${leftOut[0]?.because}`, 'see lab list');
   await checkSystems(all, flags.machines);
+  for (const line of new Set(planned.flatMap(({ warnings }) => warnings))) toStderr(`${line}\n`);
   const results = createResultsFolder(flags.out, folder.replace(/\/+$/, '').replace(/^.*\//, ''));
   const setting = {
     registry,
@@ -134,7 +137,16 @@ function planEach(
       leftOut.push({ experiment: experiment.name, protocol: label, because: error.message });
     }
   }
-  return { name: experiment.name, plans, leftOut };
+  const { name } = experiment;
+  try {
+    const permission = { isRunnerChosen: true, kernelRemedy: null };
+    return { name, plans, leftOut, warnings: plans.flatMap((some) => checkConditions(some, permission)) };
+  } catch (error) {
+    if (!(error instanceof LabError)) throw error;
+    const systems = new Set(plans.flat().flatMap(({ system, label }) => (system === undefined ? [] : [label])));
+    for (const protocol of systems) leftOut.push({ experiment: name, protocol, because: error.message });
+    return { name, plans: plans.map((some) => some.filter(({ label }) => !systems.has(label))), leftOut, warnings: [] };
+  }
 }
 
 function only(experiment: Experiment, label: string): Experiment {

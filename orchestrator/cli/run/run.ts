@@ -4,7 +4,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { EXIT, LabError } from '../../errors.ts';
-import type { Experiment } from '../../experiment/experiment.ts';
 import { exitCodeOf } from '../../judge.ts';
 import type { Plan, Runner } from '../../kinds.ts';
 import { loadPlugins } from '../../runners/plugins/with-sinks.ts';
@@ -21,12 +20,13 @@ import { TablePrinter, textBelow } from '../shared/results-text.ts';
 import { toStderr, toStdout } from '../shared/terminal.ts';
 import { attachedFlags } from './attach.ts';
 import { chosenRunners, chosenShapers, chosenSinks } from './choose.ts';
+import { checkConditions } from './equal-conditions.ts';
 import type { ChosenFlags, RunFlags } from './flag-types.ts';
 import { planOn } from './plans.ts';
 import { isFolder, readExperiment } from './read-experiment.ts';
 import { type Finished, runPlans, type RunSetting } from './run-plans.ts';
 import { runSet } from './run-set.ts';
-import { hasSystems, needsKernel, runnerForSystems } from './runner-for-systems.ts';
+import { type ChosenRunner, hasSystems, needsKernel, runnerForSystems } from './runner-for-systems.ts';
 import { saveExperiment } from './save-experiment.ts';
 import { runSearch, searchFor } from './search.ts';
 
@@ -43,26 +43,34 @@ export async function runExperiment(targets: readonly string[], given: RunFlags,
     return runSet({ folder, names, plugins, given, stop });
   }
   const asked = readExperiment(targets, given, registry);
-  const flags = given.attach ? attachedFlags(asked, given) : await withRunner(given, asked);
+  const isOpen = !given.attach && given.on === undefined && hasSystems(asked);
+  const found = isOpen ? await runnerForSystems(asked) : null;
+  const flags = given.attach ? attachedFlags(asked, given) : withRunner(given, found);
   const experiment = given.attach ? readExperiment(targets, flags, registry) : asked;
   const runners = chosenRunners(flags, plugins);
   const search = searchFor(experiment, flags);
+  const permission = { isRunnerChosen: given.on !== undefined, kernelRemedy: found?.remedy ?? null };
   if (flags.virtualTime && !isVirtualTime()) {
     // A mistake in the experiment shows here, before a kernel starts, which takes half a minute.
-    await checkSystems(planOn(runners, [], experiment, search, flags).plans.flat());
+    const { plans } = planOn(runners, [], experiment, search, flags);
+    for (const some of plans) checkConditions(some, permission);
+    await checkSystems(plans.flat());
+    if (found !== null) toStderr(`runs ${found.because}\n`);
     return startInVirtualTime(flags, stop);
   }
   const sinks = chosenSinks(flags, registry);
   // All plans are made before the first run begins.
-  const { on, plans } = planOn(
-    runners,
-    await chosenShapers(runners, flags.shaper, needsKernel(experiment)),
-    experiment,
-    search,
-    flags,
+  const shapers = await chosenShapers(runners, flags.shaper, needsKernel(experiment));
+  const { on, plans } = orRemedy(
+    () => planOn(runners, shapers, experiment, search, flags),
+    () => planOn(chosenRunners({ on: 'netns' }, plugins), [{ shaper: 'tc' }], experiment, search, flags),
+    permission.kernelRemedy,
   );
+  const warnings = plans.flatMap((some) => checkConditions(some, permission));
   // A program that is missing shows here, before anything runs.
   await checkSystems(plans.flat(), flags.machines);
+  if (found !== null && !isVirtualTime()) toStderr(`runs ${found.because}\n`);
+  for (const line of new Set([...conditionsLine(plans.flat()), ...warnings])) toStderr(`${line}\n`);
   const results = createResultsFolder(flags.out, experiment.name);
   const environment = await readEnvironment(plugins.modules);
   const setting: RunSetting = {
@@ -97,11 +105,29 @@ export async function runExperiment(targets: readonly string[], given: RunFlags,
   return exitCodeOf(finished.summaries);
 }
 
-async function withRunner(flags: RunFlags, experiment: Experiment): Promise<ChosenFlags> {
-  if (flags.on !== undefined || !hasSystems(experiment)) return { ...flags, on: flags.on ?? 'sim' };
-  const { because, ...chosen } = await runnerForSystems(experiment);
-  if (!isVirtualTime()) toStderr(`runs ${because}\n`);
-  return { ...flags, ...chosen, virtualTime: flags.virtualTime || chosen.virtualTime };
+function withRunner(flags: RunFlags, found: ChosenRunner | null): ChosenFlags {
+  return {
+    ...flags,
+    on: found?.on ?? flags.on ?? 'sim',
+    virtualTime: flags.virtualTime || found?.virtualTime === true,
+  };
+}
+
+/** Where only the lack of netem makes planning fail, as for a partition of a system, the hint says how to get it. */
+function orRemedy<T>(plan: () => T, planWithNetem: () => T, remedy: string | null): T {
+  try {
+    return plan();
+  } catch (error) {
+    if (remedy === null || !(error instanceof LabError)) throw error;
+    planWithNetem();
+    throw new LabError('machine-lacks', error.message, remedy, error);
+  }
+}
+
+/** Shows how the flags were read, where all runs have the same conditions. */
+function conditionsLine(plans: readonly Plan[]): readonly string[] {
+  const [only, ...others] = new Set(plans.map(({ network }) => network.conditions));
+  return only === undefined || others.length > 0 ? [] : [`conditions: ${only}`];
 }
 
 async function runOnEach(

@@ -1,15 +1,33 @@
 // Where systems run when nobody said: on the first runner that works here and delays what their members send.
 
+import { join, relative } from 'node:path';
 import { LabError } from '../../errors.ts';
 import type { Choice, Experiment } from '../../experiment/experiment.ts';
+import { shellWord } from '../../format/shell.ts';
 import { connectDocker } from '../../runners/docker/engine.ts';
 import { createDockerRunner } from '../../runners/docker/runner.ts';
 import { findSystemImage } from '../../runners/docker/system-image.ts';
 import { createNetnsRunner } from '../../runners/netns/runner.ts';
+import { PACKAGE_ROOT } from '../../runners/package-files.ts';
 import { examineKernel, isVirtualTime } from '../../runners/virtual-time.ts';
 import { isCarried } from '../../systems/client-spec.ts';
 
-export type ChosenRunner = { readonly on: string; readonly virtualTime: boolean; readonly because: string };
+export type ChosenRunner = {
+  readonly on: string;
+  readonly virtualTime: boolean;
+  readonly because: string;
+  /** What lets a kernel shape the links here. Absent: one does. */
+  readonly remedy?: string;
+};
+
+/** The kernel for virtual time brings netem, and needs no privileges. */
+function kernelRemedy(): string {
+  if (process.platform !== 'linux') return 'start Docker, then run this command again';
+  const script = join(PACKAGE_ROOT, 'netem/kernel/build-virtual-time');
+  const near = relative(process.cwd(), script);
+  const command = shellWord(near.startsWith('..') ? script : `./${near}`);
+  return `run ${command} once (about 4 minutes; it builds a kernel with netem), then this command again`;
+}
 
 function choicesOf({ variants }: Experiment): readonly Choice[] {
   return variants.flatMap(({ settings }) => settings.protocols);
@@ -45,6 +63,7 @@ export async function runnerForSystems(experiment: Experiment): Promise<ChosenRu
   const missing = lacking.join('; ');
   return {
     on: 'local',
+    remedy: kernelRemedy(),
     virtualTime: false,
     because: needsKernel(experiment)
       ? `on loopback, where nothing delays what members send (${missing})`

@@ -60,15 +60,15 @@ export function searchFor(
   return { ...search, repeat, runs: Math.max(search.runs, repeat * search.points) };
 }
 
-/** Plans both ends, so that a mistake shows before anything runs. Returns the labels of the protocols. */
-export function checkSearch({
+/** Plans both ends, so that a mistake shows before anything runs. Returns the plans of each runner. */
+export function plansAtEnds({
   experiment,
   search,
   on,
-}: Pick<SearchRun, 'experiment' | 'search' | 'on'>): readonly string[] {
-  for (const { request } of on)
-    for (const end of [search.low, search.high]) plansAt(experiment, search, end, request, null);
-  return experiment.variants[0]?.settings.protocols.map(({ label }) => label) ?? [];
+}: Pick<SearchRun, 'experiment' | 'search' | 'on'>): readonly (readonly Plan[])[] {
+  return on.map(({ request }) =>
+    [search.low, search.high].flatMap((end) => plansAt(experiment, search, end, request, null)),
+  );
 }
 
 /** Returns the exit code: `missed` when the targets hold nowhere or everywhere. */
@@ -77,7 +77,7 @@ export async function runSearch(run: SearchRun): Promise<number> {
   const found: Found[] = [];
   const summaries: Summary[] = [];
   for (const { runner, request } of on) {
-    for (const label of checkSearch(run)) {
+    for (const { label } of run.experiment.variants[0]?.settings.protocols ?? []) {
       if (stop.requested) break;
       const one = await searchLabel(run, { runner, request }, label, summaries);
       found.push(one);
