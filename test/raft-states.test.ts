@@ -36,7 +36,7 @@ const STATES: { readonly [state: string]: { readonly term: number; readonly way:
     way: [
       ...campaigning,
       from('n2', { type: 'requestVoteReply', term: 2, voteGranted: true }),
-      from('n2', { type: 'appendEntriesReply', term: 2, success: true, matchIndex: 2 }),
+      ...['n2', 'n3'].map((id) => from(id, { type: 'appendEntriesReply', term: 2, success: true, matchIndex: 2 })),
     ],
   },
   recovering: { term: 1, way: ['start n1', 'wipe n1', ...following()] },

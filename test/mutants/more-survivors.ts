@@ -214,20 +214,6 @@ export const MORE_SURVIVORS: readonly Explained[] = [
     'equivalent: neither of the two reads what the other one changes',
   ),
   survivor(
-    'raft/progress.ts',
-    'if (this.probing) {',
-    'if (this.probing) { this.probing = false; this.nextIndex = matchIndex + 1; } this.nextInde…',
-    'this.nextIndex = Math.max(this.nextIndex, matchIndex + 1); if (this.probing) { this.probin…',
-    'equivalent: the end of probing sets nextIndex to the same value, whatever it was',
-  ),
-  survivor(
-    'raft/succession.ts',
-    'this.isTold = false;',
-    'this.isTold = false;',
-    ';',
-    'equivalent: an earlier attempt ends only with a heartbeat, which has reset it already',
-  ),
-  survivor(
     'paxos/compaction.ts',
     "if (again !== null) this.env.send(again.to, { type: 'fetch', ...again.fetch });",
     "if (again !== null) this.env.send(again.to, { type: 'fetch', ...again.fetch }); if (this.t…",

@@ -58,13 +58,6 @@ export const SURVIVORS: readonly Explained[] = [
     'equivalent: the place before the first one is empty and counts as index 0, and no message has a lower index',
   ),
   survivor(
-    'raft/progress.ts',
-    'if (acknowledged > 0) this.inFlight.splice(0, acknowledged);',
-    'acknowledged > 0',
-    'acknowledged >= 0',
-    'equivalent: removing none of them changes nothing',
-  ),
-  survivor(
     'paxos/acceptor.ts',
     'if (slot > this.lastAccepted) this.lastAccepted = slot;',
     'slot > this.lastAccepted',

@@ -36,8 +36,8 @@ export const RAFT_MEMORY_PLANTS: readonly Plant[] = [
     error: 'a leader elected again counts what followers had acknowledged in its earlier term',
     scenario: 'leads-again',
     file: '/node/protocols/raft/followers.ts',
-    from: 'this.batchLimitBytes = batchLimitBytes;',
-    to: 'this.batchLimitBytes = batchLimitBytes; this.progress = log.progress ??= this.progress;',
+    from: 'this.limits = limits;',
+    to: 'this.limits = limits; this.progress = log.progress ??= this.progress;',
   },
   {
     error: 'entries of an earlier leader wait for those of the next one',

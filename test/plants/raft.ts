@@ -85,8 +85,8 @@ export const RAFT_PLANTS: readonly Plant[] = [
     scenario: 'durability',
     file: '/node/protocols/raft/follower.ts',
     explore: ['--commands', '0', '--leader', 'n1', '--timers', '1', '--crashes', '1', '--depth', '12'],
-    from: 'this.env.send(this.leader, accepted(',
-    to: 'this.env.sendBeforeDurable(this.leader, accepted(',
+    from: 'this.env.send(this.leader, this.acknowledgement(',
+    to: 'this.env.sendBeforeDurable(this.leader, this.acknowledgement(',
   },
   {
     error: 'a vote leaves before it is durable',
@@ -245,7 +245,7 @@ export const RAFT_PLANTS: readonly Plant[] = [
     scenario: 'learner',
     file: '/node/protocols/raft/membership.ts',
     beyondHunts: 'no safety claim is violated: it costs time while the new node catches up',
-    from: 'catchingUp.added.some((id) => matchOf(id) < catchingUp.upTo)',
+    from: 'added.some((id) => followers.of(id).matchIndex < upTo)',
     to: 'false',
   },
   {

@@ -7,6 +7,10 @@ import type { Accepted, AppendEntries, Message, RaftEnv, ReadIndexReply, Refused
 import type { ReadNumbers } from './reads.ts';
 import type { Votes } from './votes.ts';
 
+/** Upper bounds for a reply without ranges, and for each range. */
+const REPLY_BYTES = 180;
+const RANGE_BYTES = 36;
+
 type WaitingReads = { readonly commands: readonly Command[]; askedMs: number };
 
 export class Follower {
@@ -26,8 +30,10 @@ export class Follower {
   verifiedIndex: number;
   /** Whether to acknowledge at the end of this turn. */
   acknowledges = false;
-  /** This server is to be the next leader, once its log has reached this index. */
-  successionAt: number | null = null;
+  /** The leader's timestamp, which that acknowledgement echoes. */
+  sentMs: number | null = null;
+  /** This server is to be the next leader, if its log reaches this index before the leader gives up. */
+  succession: { readonly index: number; readonly untilMs: number } | null = null;
   /** Reads that wait for the leader's commit index, by the number under which it was asked. */
   reads = new Map<number, WaitingReads>();
   freshReads: Command[] = [];
@@ -46,20 +52,25 @@ export class Follower {
     const { log, env } = this;
     if (this.accept(message)) {
       this.matchesLeader = true;
-      let early = this.earlyEntries.take(log.lastIndex);
-      while (early !== null) {
-        this.accept(early);
-        early = this.earlyEntries.take(log.lastIndex);
-      }
+      this.acceptEarly();
     } else if (prevLogIndex > log.lastIndex) {
-      if (this.matchesLeader) this.earlyEntries.add(message);
-      else env.send(from, refused(this.votes, prevLogIndex, 0, log.lastIndex + 1));
+      if (this.matchesLeader) {
+        this.earlyEntries.add(message);
+        this.acknowledges = true;
+      } else env.send(from, refused(this.votes, prevLogIndex, 0, log.lastIndex + 1));
     } else {
       env.send(
         from,
         refused(this.votes, prevLogIndex, log.termAt(prevLogIndex), log.entries.firstOfTermAt(prevLogIndex)),
       );
     }
+    if (this.acknowledges) this.sentMs = message.sentMs ?? this.sentMs;
+  }
+
+  acceptEarly(): void {
+    const { earlyEntries, log } = this;
+    for (let early = earlyEntries.take(log.lastIndex); early !== null; early = earlyEntries.take(log.lastIndex))
+      this.accept(early);
   }
 
   /** Returns false if this log lacks the entry that comes before the new ones. */
@@ -88,9 +99,14 @@ export class Follower {
     this.acknowledges = true;
   }
 
-  /** Whether the leader has chosen this server as the next one, and its log is ready. */
+  /**
+   * Whether the leader has chosen this server as the next one, and its log is ready. Later entries show that the leader
+   * has given up and gone on.
+   */
   get isReadyToLead(): boolean {
-    return this.successionAt !== null && this.verifiedIndex >= this.successionAt;
+    const { succession } = this;
+    if (succession === null || this.env.now() >= succession.untilMs) return false;
+    return this.verifiedIndex === succession.index && this.earlyEntries.latest.length === 0;
   }
 
   /** Asks the leader once for all reads of a turn. */
@@ -103,11 +119,14 @@ export class Follower {
    * the read need not wait for the next heartbeat.
    */
   readIndexReply({ read, index }: ReadIndexReply): void {
-    const waiting = this.reads.get(read);
-    if (waiting === undefined) return;
-    this.reads.delete(read);
+    if (!this.reads.has(read)) return;
     this.log.commitUpTo(Math.min(index, this.verifiedIndex));
-    for (const command of waiting.commands) this.env.serve(command, index);
+    // The index also holds for reads that were waiting before, whose request or answer was lost.
+    for (const [earlier, { commands }] of this.reads) {
+      if (earlier > read) break;
+      this.reads.delete(earlier);
+      for (const command of commands) this.env.serve(command, index);
+    }
   }
 
   /** Asks again for reads that have waited for this long. */
@@ -130,7 +149,21 @@ export class Follower {
     }
     if (!this.acknowledges) return;
     this.acknowledges = false;
-    this.env.send(this.leader, accepted(this.votes, this.verifiedIndex));
+    this.env.send(this.leader, this.acknowledgement());
+    this.sentMs = null;
+  }
+
+  acknowledgement(): Accepted {
+    const { sentMs } = this;
+    const { latest } = this.earlyEntries;
+    const reply = accepted(this.votes, this.verifiedIndex);
+    if (sentMs === null && latest.length === 0) return reply;
+    const room = Math.max(1, Math.floor((this.env.maxMessageBytes - REPLY_BYTES) / RANGE_BYTES));
+    return {
+      ...reply,
+      ...(latest.length === 0 ? {} : { held: latest.slice(-room) }),
+      ...(sentMs === null ? {} : { sentMs }),
+    };
   }
 
   /** Questions to the leader promise nothing, so they need not wait for the disk. */

@@ -17,19 +17,20 @@ import type { NodeId } from '../../contract.ts';
 import type { DurableLog } from './log.ts';
 import type { Accepted, RaftEnv, Refused } from './messages.ts';
 import { Progress } from './progress.ts';
+import type { Limits } from './window.ts';
 
 export class Followers {
   readonly env: RaftEnv;
   readonly log: DurableLog;
-  readonly batchLimitBytes: number;
+  readonly limits: Limits;
   /** Everybody who receives entries: members, learners, and servers that are joining or leaving. */
   ids: readonly NodeId[] = [];
   progress = new Map<NodeId, Progress>();
 
-  constructor(env: RaftEnv, log: DurableLog, batchLimitBytes: number) {
+  constructor(env: RaftEnv, log: DurableLog, limits: Limits) {
     this.env = env;
     this.log = log;
-    this.batchLimitBytes = batchLimitBytes;
+    this.limits = limits;
   }
 
   /**
@@ -42,7 +43,7 @@ export class Followers {
     this.ids = [...receivers];
     for (const id of this.progress.keys()) if (!receivers.has(id)) this.progress.delete(id);
     for (const id of this.ids) {
-      if (!this.progress.has(id)) this.progress.set(id, new Progress(nextIndex, this.batchLimitBytes, this.env.now()));
+      if (!this.progress.has(id)) this.progress.set(id, new Progress(nextIndex, this.limits, this.env.now()));
     }
   }
 
@@ -79,7 +80,8 @@ export class Followers {
     if (reply.recovery === undefined) return this.hasVote(progress) ? null : 'old';
     if (reply.recovery === progress.recovery?.number) return this.hasVote(progress) ? 'recovered' : null;
     const nextIndex = 1 + (reply.success ? reply.matchIndex : reply.prevLogIndex);
-    const anew = new Progress(nextIndex, this.batchLimitBytes, this.env.now());
+    const anew = new Progress(nextIndex, this.limits, this.env.now());
+    anew.window.restart();
     anew.recovery = { number: reply.recovery, upTo: this.log.lastIndex + 1 };
     this.progress.set(from, anew);
     return 'new';

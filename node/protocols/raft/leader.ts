@@ -12,20 +12,11 @@ import { Followers } from './followers.ts';
 import { Lease } from './lease.ts';
 import type { DurableLog } from './log.ts';
 import { MembershipChange } from './membership.ts';
-import type {
-  Accepted,
-  AppendEntries,
-  FetchSnapshot,
-  LogEntry,
-  Message,
-  RaftEnv,
-  ReadIndex,
-  Refused,
-  Written,
-} from './messages.ts';
+import type { Accepted, AppendEntries, LogEntry, Message, RaftEnv, ReadIndex, Refused, Written } from './messages.ts';
 import type { Settings } from './options.ts';
 import { type Read, Reads } from './reads.ts';
-import { Succession } from './succession.ts';
+import { Replication } from './replication.ts';
+import { type Attempts, Succession } from './succession.ts';
 import type { Votes } from './votes.ts';
 
 /** A leader refuses commands while this many entries are not committed. */
@@ -49,6 +40,7 @@ export class Leader {
   readonly timer: ElectionTimer;
   readonly batchLimitBytes: number;
   readonly followers: Followers;
+  readonly replication: Replication;
   readonly membership: MembershipChange;
   readonly transfer: StateTransfer;
   readonly succession: Succession;
@@ -70,6 +62,7 @@ export class Leader {
     log: DurableLog,
     timer: ElectionTimer,
     transfer: StateTransfer,
+    attempts: Attempts,
   ) {
     this.leader = env.self;
     this.env = env;
@@ -77,10 +70,15 @@ export class Leader {
     this.log = log;
     this.timer = timer;
     this.batchLimitBytes = env.maxMessageBytes - env.sizeOf(ENVELOPE);
-    this.followers = new Followers(env, log, this.batchLimitBytes);
-    this.membership = new MembershipChange(env.self, timer.rangeMs, settings.membership === 'single');
+    this.followers = new Followers(env, log, {
+      windowBytes: settings.windowBytes,
+      batchBytes: this.batchLimitBytes,
+      heartbeatMs: timer.heartbeatMs,
+    });
+    this.replication = new Replication(env, votes.currentTerm, log, this.followers, transfer);
+    this.membership = new MembershipChange(env, log, this.followers, timer.rangeMs, settings);
     this.transfer = transfer;
-    this.succession = new Succession(timer.rangeMs, settings.preferredLeaders, env.now());
+    this.succession = new Succession(timer.rangeMs, settings.preferredLeaders, attempts, env.now());
     this.servesReads = settings.reads !== 'log';
     this.lease =
       settings.reads === 'lease'
@@ -89,11 +87,11 @@ export class Leader {
   }
 
   begin(): void {
-    const { env, log } = this;
+    const { log } = this;
     this.followers.update([], log.lastIndex + 1);
     for (let index = log.commitIndex + 1; index <= log.lastIndex; index++)
       this.uncommitted.add(log.entries.at(index).command, index);
-    env.setTimer('heartbeat', this.timer.heartbeatMs);
+    this.replication.setHeartbeatTimer();
     this.append(this.entry(null));
   }
 
@@ -102,6 +100,7 @@ export class Leader {
     const { env, succession } = this;
     const successor = succession.to === votedFor ? (votedFor ?? undefined) : undefined;
     env.clearTimer('heartbeat');
+    env.clearTimer('resend');
     if (this.lease !== null) env.clearTimer('lease');
     this.giveUpChange('not-leader');
     for (const { id } of this.reads.commands) env.reject(id, 'not-leader');
@@ -123,7 +122,7 @@ export class Leader {
       else if (command.op.type === 'get' && this.servesReads) this.read({ command });
       else {
         const entry = this.entry(command);
-        const bytes = this.bytesOf(entry);
+        const bytes = this.log.bytesOf(entry);
         if (bytes > this.batchLimitBytes || this.log.lastIndex - this.log.commitIndex >= MAX_UNCOMMITTED)
           this.env.reject(command.id, 'busy');
         else {
@@ -187,10 +186,6 @@ export class Leader {
     return { term: this.term, command, ...more, ...this.lease?.stamp() };
   }
 
-  bytesOf(entry: LogEntry): number {
-    return this.env.sizeOf(entry) + 1;
-  }
-
   place(entry: LogEntry, bytes: number): void {
     const index = this.log.append(entry, bytes);
     this.uncommitted.add(entry.command, index);
@@ -207,77 +202,26 @@ export class Leader {
   }
 
   append(entry: LogEntry): void {
-    this.place(entry, this.bytesOf(entry));
+    this.place(entry, this.log.bytesOf(entry));
     this.persist([entry]);
   }
 
   turn(): void {
-    this.replicate();
+    this.replication.turn();
     this.askForReads();
-    const successor = this.succession.untold();
-    if (successor !== null)
-      this.tell(successor, { type: 'timeoutNow', term: this.term, lastLogIndex: this.log.lastIndex });
-  }
-
-  /**
-   * Sends new entries within each follower's window. Followers that need the same entries share one encoded message.
-   */
-  replicate(): void {
-    const { log, followers } = this;
-    for (const id of followers.ids) {
-      const progress = followers.of(id);
-      if (progress.nextIndex <= log.entries.base) {
-        if (!progress.probing) progress.probeFrom(progress.nextIndex);
-        if (!progress.canSend) continue;
-        progress.sent(0, 0);
-        const part = this.transfer.offer(progress.nextIndex, () => log.offer());
-        this.tell(id, { type: 'snapshotPart', term: this.term, ...part });
-      }
-      while (progress.canSend && progress.nextIndex <= log.lastIndex) {
-        const { nextIndex, batchBytes } = progress;
-        const { entries, bytes } = log.entries.slice(nextIndex, batchBytes, (entry) => this.bytesOf(entry));
-        const receivers = followers.ids.filter((other) => {
-          const { canSend, nextIndex: next, batchBytes: batch } = followers.of(other);
-          return canSend && next === nextIndex && batch === batchBytes;
-        });
-        for (const receiver of receivers) followers.of(receiver).sent(nextIndex + entries.length - 1, bytes);
-        this.tell(receivers, this.entriesAfter(nextIndex - 1, entries));
-      }
-    }
-  }
-
-  fetchSnapshot(from: NodeId, message: FetchSnapshot): void {
-    for (const part of this.transfer.answer(message, () => this.log.offer()))
-      this.tell(from, { type: 'snapshotPart', term: this.term, ...part });
-  }
-
-  /** To a follower that needs forgotten entries, a heartbeat verifies nothing. */
-  entriesAfter(index: number, entries: readonly LogEntry[]): AppendEntries {
-    const { log, term } = this;
-    const prevLogIndex = index < log.entries.base ? 0 : index;
-    const prevLogTerm = log.termAt(prevLogIndex);
-    return { type: 'appendEntries', term, prevLogIndex, prevLogTerm, entries, leaderCommit: log.commitIndex };
+    this.tellSuccessor();
   }
 
   /**
    * Returns false if no majority answers, so that the leader has to step down (CheckQuorum, dissertation §6.2). Else
-   * lets lost entries be sent again, and sends heartbeats to followers that have nothing to receive.
+   * sends heartbeats, and does all else that is periodic.
    */
   heartbeat(): boolean {
     const { env, log, followers } = this;
     const sinceMs = env.now() - this.timer.rangeMs[1];
     if (!log.configurations.hasQuorum((id) => id === env.self || followers.hasAnsweredSince(id, sinceMs))) return false;
-    const idle = new Map<number, NodeId[]>();
-    for (const id of followers.ids) {
-      const progress = followers.of(id);
-      progress.heartbeat();
-      if (progress.canSend && progress.nextIndex <= log.lastIndex) continue;
-      const index = progress.probing ? progress.nextIndex - 1 : progress.matchIndex;
-      idle.set(index, [...(idle.get(index) ?? []), id]);
-    }
-    for (const [index, ids] of idle) this.tell(ids, this.entriesAfter(index, []));
-    env.setTimer('heartbeat', this.timer.heartbeatMs);
-    if (this.membership.isHopeless((id) => followers.of(id), env.now())) this.giveUpChange('no-quorum');
+    this.replication.heartbeat();
+    if (this.membership.isHopeless) this.giveUpChange('no-quorum');
     if (this.reads.rounds.length > 0)
       this.tell(this.voters, { type: 'confirmLeader', term: this.term, round: this.reads.lastRound });
     if (this.lease?.needsRenewal === true) this.append(this.entry(null));
@@ -305,7 +249,7 @@ export class Leader {
       }
       progress.lastContactMs = this.env.now();
       if (!reply.success) progress.refused(reply, this.retryAt(reply));
-      else if (reply.matchIndex <= this.log.lastIndex) progress.accepted(reply);
+      else if (reply.matchIndex <= this.log.lastIndex) progress.accepted(reply, this.env.now());
     }
     if (!reply.success) return;
     if (reply.matchIndex > this.log.commitIndex) this.commitByCounting();
@@ -353,21 +297,22 @@ export class Leader {
     const { log, membership, env } = this;
     // Without this rule of 2015, majorities of two changes by one member need not overlap.
     const isEarly = membership.oneByOne && log.termAt(log.commitIndex) !== this.term;
-    const refusal = isEarly ? 'busy' : membership.begin(command, op, log, env.now());
+    const refusal = isEarly ? 'busy' : membership.begin(command, op);
     if (refusal === 'known') return;
     if (refusal !== null) env.reject(command.id, refusal);
-    else if (this.bytesOf(this.entry(null, { configuration: membership.firstStep(log) })) > this.batchLimitBytes)
+    else if (this.log.bytesOf(this.entry(null, { configuration: membership.firstStep() })) > this.batchLimitBytes)
       this.giveUpChange('malformed');
     else {
       this.followers.update(membership.joining);
-      this.endRound();
+      if (membership.isHopeless) this.giveUpChange('no-quorum');
+      else this.endRound();
     }
   }
 
   endRound(): void {
     if (this.membership.catchingUp === null) return;
     const { command } = this.membership.catchingUp;
-    const next = this.membership.endRound(this.log, (id) => this.followers.of(id).matchIndex, this.env.now());
+    const next = this.membership.endRound();
     if (next === 'busy') this.giveUpChange('busy');
     else if (next !== null) this.appendConfiguration(next, next.change === undefined ? command : null);
   }
@@ -402,7 +347,7 @@ export class Leader {
     for (const id of this.removed) this.tellRemoved(id, matched.get(id) ?? 0);
     if (members.includes(env.self)) return;
     // This is the last chance to tell the others that C_new is committed: this leader sends no more heartbeats.
-    this.tell(followers.ids, this.entriesAfter(log.commitIndex, []));
+    this.tell(followers.ids, this.replication.entriesAfter(log.commitIndex, []));
     const successor = followers.successor(env.now() - this.timer.rangeMs[0]);
     if (successor !== null) this.tell(successor, { type: 'timeoutNow', term: this.term, lastLogIndex: log.lastIndex });
     this.isRemoved = true;
@@ -416,7 +361,7 @@ export class Leader {
     const slot = this.log.configurations.latest?.slot ?? 0;
     if (!this.removed.includes(follower) || matchIndex < slot) return;
     this.removed = this.removed.filter((id) => id !== follower);
-    this.tell(follower, this.entriesAfter(slot, []));
+    this.tell(follower, this.replication.entriesAfter(slot, []));
   }
 
   // Handing over (dissertation §3.10)
@@ -430,6 +375,16 @@ export class Leader {
     if (this.lease?.mayCommit() !== true) return;
     this.append(this.entry(null, { endsLease: true }));
     this.lease.endedAt = log.lastIndex;
+  }
+
+  /** A request that took effect only after the attempt is given up would depose this leader for nothing. */
+  tellSuccessor(): void {
+    const { succession, log } = this;
+    const { to } = succession;
+    if (to === null || !this.replication.hasSentAll(to)) return;
+    if ((this.followers.of(to).roundTrip.smoothedMs ?? 0) >= succession.patienceMs) return;
+    if (succession.tells(log.lastIndex))
+      this.tell(to, { type: 'timeoutNow', term: this.term, lastLogIndex: log.lastIndex });
   }
 
   /** Repeats the request to the successor, gives it up after an election timeout, or returns to a preferred leader. */

@@ -31,6 +31,29 @@ export class DurableLog {
     return this.entries.termAt(index);
   }
 
+  /** The size of an entry in a message. */
+  bytesOf(entry: LogEntry): number {
+    return this.env.sizeOf(entry) + 1;
+  }
+
+  /** How far the entries from `first` to at most `upTo` fit into maxBytes. The first one always does. */
+  fit(first: number, upTo: number, maxBytes: number): { readonly last: number; readonly bytes: number } {
+    const { base, bytes: sizes } = this.entries;
+    let last = first - 1;
+    let bytes = 0;
+    for (; last < upTo; last++) {
+      const size = (sizes[last - base] ||= this.bytesOf(this.entries.at(last + 1)));
+      if (bytes > 0 && bytes + size > maxBytes) break;
+      bytes += size;
+    }
+    return { last, bytes };
+  }
+
+  between(first: number, last: number): readonly LogEntry[] {
+    const { entries, base } = this.entries;
+    return entries.slice(first - base - 1, last - base);
+  }
+
   /** Adds an entry in memory. A configuration applies from now on, committed or not. */
   append(entry: LogEntry, bytes = 0): number {
     const index = this.entries.append(entry, bytes);

@@ -9,9 +9,12 @@
 
 import { assert } from '../../assert.ts';
 import type { Command, NodeId, Reconfigure } from '../../contract.ts';
+import { majorityOf } from '../../kit/quorum.ts';
 import type { Configuration, Membership } from './configurations.ts';
+import type { Followers } from './followers.ts';
 import type { DurableLog } from './log.ts';
-import type { Progress } from './progress.ts';
+import type { RaftEnv } from './messages.ts';
+import type { Settings } from './options.ts';
 
 /** A new server that is still far behind after this many rounds is too slow for the load. */
 const MAX_ROUNDS = 10;
@@ -31,15 +34,27 @@ type CatchingUp = {
 };
 
 export class MembershipChange {
-  readonly leader: NodeId;
+  readonly env: RaftEnv;
+  readonly log: DurableLog;
+  readonly followers: Followers;
   readonly timeoutMs: readonly [number, number];
   readonly oneByOne: boolean;
+  readonly needsLiveQuorum: boolean;
   catchingUp: CatchingUp | null = null;
 
-  constructor(leader: NodeId, timeoutMs: readonly [number, number], oneByOne: boolean) {
-    this.leader = leader;
+  constructor(
+    env: RaftEnv,
+    log: DurableLog,
+    followers: Followers,
+    timeoutMs: readonly [number, number],
+    settings: Settings,
+  ) {
+    this.env = env;
+    this.log = log;
+    this.followers = followers;
     this.timeoutMs = timeoutMs;
-    this.oneByOne = oneByOne;
+    this.oneByOne = settings.membership === 'single';
+    this.needsLiveQuorum = settings.strictReconfigCheck;
   }
 
   /** Servers that receive entries because they may become members. */
@@ -48,7 +63,8 @@ export class MembershipChange {
   }
 
   /** Begins a change. Returns why it cannot begin, or null; 'known' means that this change is on its way already. */
-  begin(command: Command, op: Reconfigure, log: DurableLog, nowMs: number): 'busy' | 'malformed' | 'known' | null {
+  begin(command: Command, op: Reconfigure): 'busy' | 'malformed' | 'known' | null {
+    const { log } = this;
     const { latest } = log.configurations;
     if (this.catchingUp?.command.id === command.id || latest?.configuration.change?.id === command.id) return 'known';
     const current = log.committedConfiguration;
@@ -56,7 +72,7 @@ export class MembershipChange {
     const goal = goalOf(current, op);
     if (goal === null) return 'malformed';
     const added = goal.members.filter((id) => !current.members.includes(id));
-    this.catchingUp = { command, goal, added, round: 1, upTo: log.lastIndex, sinceMs: nowMs };
+    this.catchingUp = { command, goal, added, round: 1, upTo: log.lastIndex, sinceMs: this.env.now() };
     return null;
   }
 
@@ -65,40 +81,64 @@ export class MembershipChange {
    * timeout, the new servers lack no more than that, so the change may begin. Returns the configuration to append, null
    * while they catch up, or 'busy' when they are too slow.
    */
-  endRound(log: DurableLog, matchOf: (id: NodeId) => number, nowMs: number): Configuration | 'busy' | null {
-    const { catchingUp } = this;
-    if (catchingUp === null || catchingUp.added.some((id) => matchOf(id) < catchingUp.upTo)) return null;
-    const { round, sinceMs } = catchingUp;
-    if (nowMs - sinceMs < this.timeoutMs[0]) {
-      const first = this.firstStep(log);
+  endRound(): Configuration | 'busy' | null {
+    const { catchingUp, followers } = this;
+    if (catchingUp === null) return null;
+    const { added, goal, round, sinceMs, upTo } = catchingUp;
+    if (added.some((id) => followers.of(id).matchIndex < upTo)) return null;
+    if (this.lacksQuorum(goal, (id) => this.isLive(id))) return null;
+    const nowMs = this.env.now();
+    // Distance is no lag: even a server that has everything needs a round trip to say so.
+    const distanceMs = Math.max(0, ...added.map((id) => followers.of(id).distanceMs));
+    if (nowMs - sinceMs < this.timeoutMs[0] + distanceMs) {
+      const first = this.firstStep();
       this.catchingUp = null;
       return first;
     }
     if (round === MAX_ROUNDS) return 'busy';
-    this.catchingUp = { ...catchingUp, round: round + 1, upTo: log.lastIndex, sinceMs: nowMs };
+    this.catchingUp = { ...catchingUp, round: round + 1, upTo: this.log.lastIndex, sinceMs: nowMs };
     return null;
   }
 
-  /** Whether a new server has been silent for so long that the change is given up. */
-  isHopeless(progressOf: (id: NodeId) => Progress, nowMs: number): boolean {
-    const silentSinceMs = nowMs - SILENT_TIMEOUTS * this.timeoutMs[1];
-    return this.joining.some((id) => progressOf(id).lastContactMs < silentSinceMs);
+  /** Whether a new server, or too many of those that stay, have been silent for so long that the change is given up. */
+  get isHopeless(): boolean {
+    const { catchingUp, followers, env } = this;
+    if (catchingUp === null) return false;
+    const { added, goal } = catchingUp;
+    const longestMs = this.timeoutMs[1];
+    if (added.some((id) => followers.of(id).lastContactMs < env.now() - SILENT_TIMEOUTS * longestMs)) return true;
+    const mayLive = (id: NodeId) =>
+      id === env.self || added.includes(id) || followers.hasAnsweredSince(id, env.now() - longestMs);
+    return this.lacksQuorum(goal, mayLive);
+  }
+
+  /** A configuration applies once it is appended. Without a live majority it could be neither committed nor undone. */
+  lacksQuorum({ members }: Membership, isLive: (id: NodeId) => boolean): boolean {
+    return this.needsLiveQuorum && members.filter(isLive).length < majorityOf(members.length);
+  }
+
+  /** A new leader counts everybody as heard, so this also asks for an acknowledgement. */
+  isLive(id: NodeId): boolean {
+    const { env, followers } = this;
+    if (id === env.self) return true;
+    return followers.hasAnsweredSince(id, env.now() - this.timeoutMs[0]) && followers.of(id).matchIndex > 0;
   }
 
   /** The first configuration of the change whose members are catching up. */
-  firstStep({ committedConfiguration: from }: DurableLog): Configuration {
+  firstStep(): Configuration {
+    const from = this.log.committedConfiguration;
     assert(this.catchingUp !== null && from !== null, 'a change begins from a committed configuration');
     const { goal, command: change } = this.catchingUp;
     const isSame = from.members.length === goal.members.length && from.members.every((id) => goal.members.includes(id));
     return this.oneByOne || isSame ? this.stepTowards(from, goal, change) : { ...goal, old: from.members, change };
   }
 
-  /** Adds or removes one member. The leader goes last, so that it can finish the change. */
+  /** Adds or removes one member. Silent ones go first, to keep a quorum, and the leader last, to finish the change. */
   stepTowards(from: Membership, goal: Membership, change: Command): Configuration {
     const missing = goal.members.filter((id) => !from.members.includes(id));
     const leaving = from.members.filter((id) => !goal.members.includes(id));
     if (missing.length + leaving.length <= 1) return goal;
-    const removed = leaving.find((id) => id !== this.leader) ?? leaving[0];
+    const removed = leaving.find((id) => !this.isLive(id)) ?? leaving.find((id) => id !== this.env.self) ?? leaving[0];
     const members =
       missing[0] === undefined ? from.members.filter((id) => id !== removed) : [...from.members, missing[0]];
     return { ...goal, members, goal, change };

@@ -12,7 +12,7 @@
 //   recovered                  leader → follower      ends the recovery of a server that had lost its disk
 
 import type { Command, Env, Json } from '../../contract.ts';
-import { areMembers, form, isBoolean, isCommand, optional, readerByType } from '../../kit/forms.ts';
+import { areMembers, form, isBoolean, isCommand, list, optional, readerByType, type Test } from '../../kit/forms.ts';
 import { type Fields, fieldsOf, isNatural, membersOf } from '../../kit/shape.ts';
 import { isStateFetch, isStatePart, type StateFetch, type StatePart } from '../../kit/state-transfer.ts';
 import type { Configuration, LoggedConfiguration } from './configurations.ts';
@@ -54,7 +54,11 @@ export type AppendEntries = {
   readonly prevLogTerm: number;
   readonly entries: readonly LogEntry[];
   readonly leaderCommit: number;
+  /** The leader's monotonic clock, in a retransmission. The reply echoes it, and so tells which copy has arrived. */
+  readonly sentMs?: number;
 };
+/** Log indexes, both included. */
+export type Range = readonly [first: number, last: number];
 /** Replies of a server that has lost its disk carry the number of its recovery, until that ends (recovery.ts). */
 type OfFollower = { readonly recovery?: number };
 /** The follower's log is durable, and equals the leader's, up to `matchIndex`. */
@@ -63,6 +67,9 @@ export type Accepted = OfFollower & {
   readonly term: number;
   readonly success: true;
   readonly matchIndex: number;
+  /** Entries that wait in the follower's memory behind a gap. They count for no commit. */
+  readonly held?: readonly Range[];
+  readonly sentMs?: number;
 };
 /**
  * The follower does not have the leader's entry at `prevLogIndex`. `conflictTerm` is the term of its own entry there,
@@ -122,14 +129,16 @@ export type DiskEntry =
 
 export type RaftEnv = Env<Json, DiskEntry, Options>;
 
+const isTime = optional(Number.isFinite);
+const isRange: Test = (value) => Array.isArray(value) && value.length === 2 && value.every(isNatural);
 const isRequest = form({ term: isNatural, lastLogIndex: isNatural, lastLogTerm: isNatural });
 const isVote = form({ term: isNatural, voteGranted: isBoolean });
 const isMembership = form({ members: areMembers, learners: optional((value) => membersOf(value) !== null) });
 const isChange = form({ old: optional(areMembers), goal: optional(isMembership), change: isCommand });
 
 export const readMessage = readerByType<Message>({
-  appendEntries: form({ term: isNatural }, isAppendEntries),
-  appendEntriesReply: form({ term: isNatural }, isAppendEntriesReply),
+  appendEntries: form({ term: isNatural, sentMs: isTime }, isAppendEntries),
+  appendEntriesReply: form({ term: isNatural, sentMs: isTime, held: optional(list(isRange)) }, isAppendEntriesReply),
   preVote: isRequest,
   requestVote: isRequest,
   preVoteReply: isVote,

@@ -10,7 +10,7 @@ const near = facts({ oneWayMs: {} });
 describe('the election timeout', () => {
   test("is the paper's where the network allows it, else derived from the largest round trip", () => {
     expect(resolve(DEFAULTS, near)).toEqual({
-      options: { ...DEFAULTS, electionTimeoutMs: [150, 300] },
+      options: { ...DEFAULTS, electionTimeoutMs: [150, 300], windowBytes: 2 ** 20 },
       problems: [],
     });
     expect(resolve(DEFAULTS, facts()).options.electionTimeoutMs).toEqual([455, 910]);
@@ -58,7 +58,7 @@ test('PreVote is on or off', () => {
 describe('the pinned leader', () => {
   test("is the experiment's", () => {
     expect(resolve(DEFAULTS, { ...near, leader: 'n2' })).toEqual({
-      options: { ...DEFAULTS, electionTimeoutMs: [150, 300], leader: 'n2' },
+      options: { ...DEFAULTS, electionTimeoutMs: [150, 300], windowBytes: 2 ** 20, leader: 'n2' },
       problems: [],
     });
     expect(resolve({ ...DEFAULTS, leader: 'n2' }, { ...near, leader: 'n2' }).problems).toEqual([]);
@@ -175,4 +175,24 @@ test('reads and changes of membership take only their own words, and reads outsi
 
 test('an election needs a majority', () => {
   expect(election(DEFAULTS, facts()).votes).toBe(2);
+});
+
+describe('the window', () => {
+  // The largest round trip is 91 ms, so 91 commands of 10,024 bytes are in flight.
+  const busy = facts({ load: { ratePerSecond: 1000, connections: null, commandBytes: 10_000 } });
+
+  test('has room for four times what the load keeps in flight', () => {
+    expect(resolve(DEFAULTS, busy)).toMatchObject({ options: { windowBytes: 4 * 912_184 }, problems: [] });
+    const closed = facts({ load: { ratePerSecond: null, connections: 91, commandBytes: 10_000 } });
+    expect(resolve(DEFAULTS, closed).options.windowBytes).toBe(4 * 912_184);
+  });
+
+  test.each([
+    [912_184, []],
+    [912_183, [{ level: 'warning', option: 'windowBytes' }]],
+    [1_023, [{ level: 'error', option: 'windowBytes' }]],
+    [2_000_000.5, [{ level: 'error', option: 'windowBytes' }]],
+  ])('of %d bytes has the problems %j', (windowBytes, problems) => {
+    expect(resolve({ ...DEFAULTS, windowBytes }, busy).problems).toMatchObject(problems);
+  });
 });

@@ -2,9 +2,10 @@
 
 import type { Advice, Election, Expected, ExpectedLoad, Facts, NodeId } from '../../contract.ts';
 import { DEFAULT_TIMEOUT_MS, resolveTimeoutMs } from '../../kit/election-timeout.ts';
-import { roundTripMs, withGroupCommit } from '../../kit/latency.ts';
+import { largestRoundTripMs, roundTripMs, withGroupCommit } from '../../kit/latency.ts';
 import { Problems, type Resolved } from '../../kit/problems.ts';
 import { majorityOf } from '../../kit/quorum.ts';
+import { MIN_BATCH_BYTES } from './window.ts';
 
 export type Options = {
   /**
@@ -36,6 +37,13 @@ export type Options = {
   readonly preferredLeaders: readonly string[];
   /** `joint`: any change by joint consensus. `single`: one member after the other (dissertation §4.1). */
   readonly membership: 'joint' | 'single';
+  /** Whether the leader refuses a change that would leave the new members without a live majority, as etcd does. */
+  readonly strictReconfigCheck: boolean;
+  /**
+   * The most bytes of entries in flight to one follower. 'auto' is four times what the load sends in the largest round
+   * trip, and at least 1 MiB.
+   */
+  readonly windowBytes: number | 'auto';
   /** The pinned leader, set by the experiment's `leader`: it starts an election at once when it first starts. */
   readonly leader: NodeId | null;
 };
@@ -48,11 +56,19 @@ export const DEFAULTS: Options = {
   clockErrorMs: 'auto',
   preferredLeaders: [],
   membership: 'joint',
+  strictReconfigCheck: true,
+  windowBytes: 'auto',
   leader: null,
 };
 
 const READS: readonly Options['reads'][] = ['log', 'index', 'lease'];
 const MEMBERSHIP: readonly Options['membership'][] = ['joint', 'single'];
+
+const MIN_AUTO_WINDOW_BYTES = 2 ** 20;
+/** Room for bursts, and for a backlog to shrink. */
+const WINDOW_HEADROOM = 4;
+/** What an entry adds to its command. */
+const ENTRY_BYTES = 24;
 
 /** Heartbeats in the shortest election timeout. */
 export const HEARTBEATS = 3;
@@ -63,18 +79,23 @@ export function timeoutMsOf(options: Options): readonly [number, number] {
 }
 
 /** What a machine works with: complete, also for the options of a plan that was stored before they existed. */
-export type Settings = Pick<Options, 'preVote' | 'reads' | 'preferredLeaders' | 'membership' | 'leader'> & {
+export type Settings = Pick<
+  Options,
+  'preVote' | 'reads' | 'preferredLeaders' | 'membership' | 'strictReconfigCheck' | 'leader'
+> & {
   readonly leaseMs: number;
   readonly clockErrorMs: number;
+  readonly windowBytes: number;
 };
 
 export function settingsOf(options: Options): Settings {
   const complete = { ...DEFAULTS, ...options };
-  const { leaseMs, clockErrorMs } = complete;
+  const { leaseMs, clockErrorMs, windowBytes } = complete;
   return {
     ...complete,
     leaseMs: leaseMs === 'auto' ? timeoutMsOf(options)[1] : leaseMs,
     clockErrorMs: clockErrorMs === 'auto' ? 0 : clockErrorMs,
+    windowBytes: windowBytes === 'auto' ? MIN_AUTO_WINDOW_BYTES : windowBytes,
   };
 }
 
@@ -96,6 +117,8 @@ export function resolve(options: Options, facts: Facts): Resolved<Options> {
       ...resolveLease(options, facts, electionTimeoutMs, problems),
       preferredLeaders: resolvePreferred(options.preferredLeaders, facts, problems),
       membership: problems.oneOf('membership', MEMBERSHIP, options.membership),
+      strictReconfigCheck: options.strictReconfigCheck,
+      windowBytes: resolveWindow(options.windowBytes, facts, problems),
       leader: facts.leader,
     },
     problems: problems.all,
@@ -131,6 +154,26 @@ function resolveLease(
       `clocks may be ${facts.clockErrorMs} ms off, which is more: reads may be stale after a change of leader`,
     );
   return { leaseMs, clockErrorMs };
+}
+
+function resolveWindow(given: Options['windowBytes'], facts: Facts, problems: Problems): number {
+  const { ratePerSecond = null, connections = null, commandBytes = 0 } = facts.load ?? {};
+  const tripMs = largestRoundTripMs(facts) + facts.fsyncMs;
+  const commands = ratePerSecond === null ? (connections ?? 0) : (ratePerSecond * tripMs) / 1000;
+  const neededBytes = Math.ceil(commands * (commandBytes + ENTRY_BYTES));
+  const automatic = Math.max(MIN_AUTO_WINDOW_BYTES, WINDOW_HEADROOM * neededBytes);
+  if (given === 'auto') return automatic;
+  if (!Number.isSafeInteger(given) || given < MIN_BATCH_BYTES) {
+    problems.wrong('windowBytes', `auto or a number of bytes from ${MIN_BATCH_BYTES} on`, given);
+    return automatic;
+  }
+  if (given < neededBytes)
+    problems.warn(
+      'windowBytes',
+      `${given} bytes are less than the ${neededBytes} that this load keeps in flight on the longest link: ` +
+        `commands may wait for the window; auto takes ${automatic}`,
+    );
+  return given;
 }
 
 /** Regions become their nodes. */

@@ -85,6 +85,13 @@ test('a snapshot that matches the log frees the entries that it covers, and keep
 });
 
 test('a leader stays for two of the longest timeouts before it returns to a preferred one', () => {
-  const succession = new Succession([150, 300], ['n2'], 0);
+  const succession = new Succession([150, 300], ['n2'], new Map(), 0);
   expect([599, 600].map((nowMs) => succession.preferred('n1', () => true, nowMs))).toEqual([null, 'n2']);
+});
+
+test('each attempt to return to a preferred leader doubles the pause, also in later terms', () => {
+  const attempts = new Map<string, number>();
+  const triesAfter = (pauseMs: number) =>
+    new Succession([150, 300], ['n2'], attempts, 0).preferred('n1', () => true, pauseMs) !== null;
+  expect([600, 1_199, 1_200, 2_399, 2_400].map(triesAfter)).toEqual([true, false, true, false, true]);
 });

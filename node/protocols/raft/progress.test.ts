@@ -1,140 +1,178 @@
-// Tests of a leader's flow control towards one follower.
+// Tests of a leader's loss detection and flow control towards one follower.
 
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import type { Accepted } from './messages.ts';
 import { Progress } from './progress.ts';
 
-const accepted = (matchIndex: number) => ({ type: 'appendEntriesReply', term: 1, success: true, matchIndex }) as const;
+const LIMITS = { windowBytes: 2 ** 20, batchBytes: 60_000, heartbeatMs: 500 };
+
+const accepted = (matchIndex: number, more: Partial<Accepted> = {}): Accepted => ({
+  type: 'appendEntriesReply',
+  term: 1,
+  success: true,
+  matchIndex,
+  ...more,
+});
 const refused = (prevLogIndex: number) =>
   ({ type: 'appendEntriesReply', term: 1, success: false, prevLogIndex, conflictTerm: 0, conflictIndex: 1 }) as const;
 
-/** A follower that accepted its first message, up to index 10. */
+/** Sends the next entry, lost ones first. */
+function send(progress: Progress, atMs: number, bytes = 50): void {
+  const first = progress.sendsFrom;
+  progress.sent({ first, last: first, bytes, atMs, isResend: progress.lost.length > 0 });
+}
+
+/** A follower 100 ms away that has accepted everything up to index 10, by time 0. Its timeout is 112.5 ms. */
 function pipelining(): Progress {
-  const progress = new Progress(10, 60_000, 0);
-  progress.sent(10, 20);
-  progress.accepted(accepted(10));
+  const progress = new Progress(10, LIMITS, 0);
+  send(progress, -100);
+  progress.accepted(accepted(10), 0);
+  for (let count = 0; count < 20; count++) progress.roundTrip.sample(100);
   return progress;
+}
+
+function lostAt(progress: Progress, nowMs: number): readonly string[] {
+  progress.detectLoss(nowMs);
+  return progress.lost.map(({ first, last }) => `${first}-${last}`);
 }
 
 describe('a leader', () => {
   test('goes on behind what a follower has acknowledged, also if it has guessed more', () => {
-    const progress = new Progress(10, 60_000, 0);
-    progress.accepted(accepted(4));
+    const progress = new Progress(10, LIMITS, 0);
+    progress.accepted(accepted(4), 0);
     expect([progress.probing, progress.nextIndex]).toEqual([false, 5]);
   });
 
   test('probes with one message, and pipelines once it is accepted', () => {
-    const progress = new Progress(10, 60_000, 0);
-    expect(progress.canSend).toBe(true);
-    progress.sent(12, 100);
+    const progress = new Progress(10, LIMITS, 0);
+    send(progress, 0);
     expect([progress.canSend, progress.nextIndex]).toEqual([false, 10]);
-    progress.accepted(accepted(12));
-    expect([progress.canSend, progress.nextIndex, progress.matchIndex]).toEqual([true, 13, 12]);
-    progress.sent(13, 100);
-    progress.sent(14, 100);
-    expect([progress.canSend, progress.nextIndex, progress.inFlightBytes]).toEqual([true, 15, 200]);
-  });
-
-  test('ignores repeated acknowledgements, and refusals of what is acknowledged', () => {
-    const progress = pipelining();
-    progress.sent(11, 50);
-    for (let count = 0; count < 2; count++) progress.heartbeat();
-    expect([progress.probing, progress.batchBytes]).toEqual([true, 30_000]);
-    progress.accepted(accepted(10));
-    expect([progress.probing, progress.batchBytes]).toEqual([true, 30_000]);
-    const other = pipelining();
-    other.refused(refused(10), 5);
-    expect([other.probing, other.nextIndex, other.matchIndex]).toEqual([false, 11, 10]);
-  });
-
-  test('stops at 256 messages or a megabyte without an acknowledgement', () => {
-    const many = pipelining();
-    for (let index = 11; many.canSend && index < 1_000; index++) many.sent(index, 50);
-    expect(many.inFlight).toHaveLength(256);
-    many.accepted(accepted(20));
-    expect([many.canSend, many.inFlight.length, many.inFlightBytes]).toEqual([true, 246, 12_300]);
-    const large = pipelining();
-    for (let index = 11; large.canSend && index < 1_000; index++) large.sent(index, 60_000);
-    expect(large.inFlight).toHaveLength(18);
-    const full = pipelining();
-    full.sent(11, 1_048_575);
-    expect(full.canSend).toBe(true);
-    full.sent(12, 1);
-    expect(full.canSend).toBe(false);
+    progress.accepted(accepted(10), 1);
+    send(progress, 1);
+    send(progress, 1);
+    expect([progress.canSend, progress.nextIndex, progress.flight.bytes]).toEqual([true, 13, 100]);
   });
 
   test('heeds the first of several refusals, and none below what was acknowledged', () => {
     const progress = pipelining();
-    progress.sent(11, 50);
-    progress.sent(12, 50);
+    send(progress, 0);
+    send(progress, 0);
     progress.refused(refused(9), 1);
     expect(progress.probing).toBe(false);
     progress.refused(refused(11), 5);
     expect([progress.probing, progress.nextIndex, progress.canSend]).toEqual([true, 11, true]);
-    progress.sent(12, 100);
+    send(progress, 0);
     progress.refused(refused(12), 5);
     expect(progress.canSend).toBe(false);
   });
 
-  test('sends again, in smaller batches, what had no acknowledgement for a whole heartbeat interval', () => {
-    const progress = pipelining();
-    progress.sent(11, 50);
-    progress.heartbeat();
-    expect([progress.probing, progress.nextIndex]).toEqual([false, 12]);
-    progress.heartbeat();
-    expect([progress.probing, progress.nextIndex, progress.canSend, progress.batchBytes]).toEqual([
-      true,
-      11,
-      true,
-      30_000,
-    ]);
-    for (let lost = 0; lost < 9; lost++) {
-      progress.sent(11, 50);
-      progress.heartbeat();
-    }
-    expect(progress.batchBytes).toBe(1_024);
-    progress.accepted(accepted(11));
-    expect([progress.probing, progress.batchBytes]).toEqual([false, 2_048]);
-  });
-
-  test('keeps waiting while acknowledgements come', () => {
-    const progress = pipelining();
-    for (let index = 11; index < 20; index++) {
-      progress.sent(index + 1, 50);
-      progress.heartbeat();
-      progress.accepted(accepted(index));
-      expect(progress.probing).toBe(false);
-    }
-  });
-
-  test('never lowers matchIndex, and keeps nextIndex above it', () => {
-    const step = fc.oneof(
-      fc.record({ do: fc.constant('sent' as const), by: fc.integer({ min: 1, max: 5 }) }),
-      fc.record({ do: fc.constant('accepted' as const), by: fc.integer({ min: 0, max: 20 }) }),
-      fc.record({ do: fc.constant('refused' as const), by: fc.integer({ min: 0, max: 30 }) }),
-      fc.record({ do: fc.constant('heartbeat' as const), by: fc.constant(0) }),
-    );
+  test('never lowers matchIndex, and never loses track of the entry after it', () => {
+    const index = fc.integer({ min: 0, max: 30 });
+    const step = fc.record({ what: fc.constantFrom('send', 'accept', 'hold', 'refuse', 'wait'), index });
     fc.assert(
-      fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
-        const progress = new Progress(10, 60_000, 0);
-        let denials = 0;
-        for (const { do: what, by } of steps) {
-          const before = progress.matchIndex;
-          if (what === 'accepted') denials = 0;
-          else if (what === 'refused' && by <= before) denials++;
-          if (what === 'sent' && progress.canSend) progress.sent(progress.nextIndex + by - 1, 10 * by);
-          else if (what === 'accepted') progress.accepted(accepted(by));
-          else if (what === 'refused') progress.refused(refused(by), by);
-          else if (what === 'heartbeat') progress.heartbeat();
+      fc.property(fc.array(step, { maxLength: 80, size: 'max' }), (steps) => {
+        const progress = new Progress(10, LIMITS, 0);
+        let nowMs = 0;
+        for (const { what, index: at } of steps) {
+          const { matchIndex: before, denials } = progress;
+          if (what === 'send' && progress.canSend) send(progress, nowMs);
+          else if (what === 'accept') progress.accepted(accepted(at), nowMs);
+          else if (what === 'hold') progress.accepted(accepted(before, { held: [[at, at + 1]] }), nowMs);
+          else if (what === 'refuse') progress.refused(refused(at), at);
+          else if (what === 'wait') progress.detectLoss((nowMs += 100 * at));
           // The third refusal in a row of what was acknowledged shows that the follower has lost its log.
-          if (denials === 3) {
-            denials = 0;
-            expect(progress.matchIndex).toBe(0);
-          } else expect(progress.matchIndex).toBeGreaterThanOrEqual(before);
-          expect(progress.nextIndex).toBeGreaterThan(progress.matchIndex);
-          expect(progress.inFlightBytes).toBe(progress.inFlight.reduce((sum, { bytes }) => sum + bytes, 0));
+          const isWiped = what === 'refuse' && at <= before && denials === 2;
+          expect(progress.matchIndex).toBeGreaterThanOrEqual(isWiped ? 0 : before);
+          expect(progress.sendsFrom).toBeGreaterThan(progress.matchIndex);
+          expect(progress.probing || progress.isOnItsWay(progress.matchIndex + 1)).toBe(true);
+          expect(progress.flight.bytes).toBe(50 * progress.flight.messages.length);
+          expect(progress.flight.overtaken).toBeLessThanOrEqual(progress.flight.messages.length);
         }
       }),
     );
+  });
+});
+
+describe('a message is lost', () => {
+  test('once a later one has arrived, and it has had time for a little reordering', () => {
+    const progress = pipelining();
+    for (const atMs of [0, 1, 2, 3]) send(progress, atMs);
+    progress.accepted(accepted(10, { held: [[13, 13]] }), 102);
+    expect(lostAt(progress, 112)).toEqual([]);
+    expect(lostAt(progress, 116)).toEqual(['11-12']);
+  });
+
+  test('again if its repair is overtaken', () => {
+    const progress = pipelining();
+    for (const atMs of [0, 1]) send(progress, atMs);
+    progress.accepted(accepted(10, { held: [[12, 12]] }), 101);
+    progress.detectLoss(113);
+    for (const atMs of [113, 114]) send(progress, atMs);
+    progress.accepted(accepted(10, { held: [[12, 13]] }), 214);
+    expect(lostAt(progress, 226)).toEqual(['11-11']);
+  });
+
+  test('by a timeout only if it is the oldest, and the others once the repair is answered', () => {
+    const progress = pipelining();
+    for (const atMs of [0, 1, 2]) send(progress, atMs);
+    expect(lostAt(progress, 200)).toEqual(['11-11']);
+    send(progress, 200);
+    progress.accepted(accepted(11, { sentMs: 200 }), 300);
+    expect(lostAt(progress, 300)).toEqual(['12-13']);
+  });
+
+  test('but not because the first copy of an earlier one was late', () => {
+    const progress = pipelining();
+    for (const atMs of [0, 1, 2]) send(progress, atMs);
+    progress.detectLoss(200);
+    send(progress, 200);
+    progress.accepted(accepted(11), 210);
+    expect([progress.flight.overtaken, progress.roundTrip.smoothedMs]).toEqual([0, 100]);
+  });
+
+  test('if the follower held it and has dropped it', () => {
+    const progress = pipelining();
+    for (const atMs of [0, 1]) send(progress, atMs);
+    progress.accepted(accepted(10, { held: [[12, 12]] }), 101);
+    progress.accepted(accepted(11), 102);
+    expect(progress.sendsFrom).toBe(12);
+  });
+});
+
+describe('the window', () => {
+  test('ends at windowBytes', () => {
+    const progress = pipelining();
+    send(progress, 0, 2 ** 20 - 1);
+    expect(progress.canSend).toBe(true);
+    send(progress, 0, 1);
+    expect(progress.canSend).toBe(false);
+  });
+
+  test('paces small messages from 256 on, and does not stop them', () => {
+    const progress = pipelining();
+    for (let count = 0; count < 255; count++) send(progress, 0);
+    expect(progress.isPaced(0)).toBe(false);
+    send(progress, 0);
+    expect([progress.isPaced(0.4), progress.isPaced(0.5)]).toEqual([true, false]);
+  });
+
+  test('closes when a queue builds up, and opens again if the path has only become longer', () => {
+    const progress = pipelining();
+    send(progress, 0, 200_000);
+    progress.accepted(accepted(11), 1_000);
+    expect(progress.window.bytes).toBe(10_000);
+    send(progress, 1_000, 10_000);
+    progress.accepted(accepted(12), 2_000);
+    expect(progress.window.bytes).toBe(20_000);
+  });
+
+  test('starts small after a second timeout in a row', () => {
+    const progress = pipelining();
+    for (const atMs of [0, 1]) send(progress, atMs);
+    progress.detectLoss(200);
+    expect(progress.window.bytes).toBe(2 ** 20);
+    progress.detectLoss(500);
+    expect([progress.window.bytes, progress.window.batchBytes]).toEqual([16_384, 4_096]);
   });
 });

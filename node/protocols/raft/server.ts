@@ -44,6 +44,7 @@ import type {
 } from './messages.ts';
 import { type Settings, settingsOf } from './options.ts';
 import { ReadNumbers } from './reads.ts';
+import type { Attempts } from './succession.ts';
 import { Votes } from './votes.ts';
 
 export class Server implements Machine<Json, DiskEntry> {
@@ -54,6 +55,7 @@ export class Server implements Machine<Json, DiskEntry> {
   readonly electionTimer: ElectionTimer;
   readonly transfer: StateTransfer;
   readonly readNumbers: ReadNumbers;
+  readonly attempts: Attempts = new Map();
   role: Follower | Candidate | Leader;
   /** True for the pinned leader until a leader is known: it does not wait for an election timeout. */
   campaignsAtOnce = false;
@@ -151,13 +153,16 @@ export class Server implements Machine<Json, DiskEntry> {
     } else if (name === 'heartbeat' && role.name === 'leader') {
       if (!role.heartbeat()) this.becomeFollower(null);
       else this.stepDownIfRemoved(role);
-    } else if (name === 'lease' && role.name === 'leader') {
+    } else if (name === 'resend' && role.name === 'leader') role.replication.resendAtMs = Infinity;
+    else if (name === 'lease' && role.name === 'leader') {
       role.commitByCounting();
       this.stepDownIfRemoved(role);
     }
   }
 
   turn(): void {
+    // Only now: a server that stood still may find in the same turn that the leader has given the transfer up.
+    if (this.role.name === 'follower') this.succeedIfReady(this.role);
     if (this.role.name === 'leader' || this.role.name === 'follower') this.role.turn();
   }
 
@@ -167,7 +172,8 @@ export class Server implements Machine<Json, DiskEntry> {
     const records = [...votes.records, ...log.recordsAfter(snapshot.index)];
     env.compact?.(snapshot.index === 0 ? records : [{ snapshot }, ...records]);
     // Followers that lag a little, or fetch an older snapshot, still find their entries here.
-    const forgetTo = Math.min(log.snapshot.index, this.transfer.offeredSlot ?? Infinity);
+    const neededAfter = this.role.name === 'leader' ? this.role.replication.neededAfter : Infinity;
+    const forgetTo = Math.min(log.snapshot.index, this.transfer.offeredSlot ?? Infinity, neededAfter);
     log.noteSnapshot(snapshot);
     log.entries.forget(forgetTo);
   }
@@ -276,7 +282,15 @@ export class Server implements Machine<Json, DiskEntry> {
 
   becomeLeader(held: readonly Command[]): void {
     const { env } = this;
-    const leader = new Leader(env, this.settings, this.votes, this.log, this.electionTimer, this.transfer);
+    const leader = new Leader(
+      env,
+      this.settings,
+      this.votes,
+      this.log,
+      this.electionTimer,
+      this.transfer,
+      this.attempts,
+    );
     this.role = leader;
     this.campaignsAtOnce = false;
     env.clearTimer('election');
@@ -289,6 +303,7 @@ export class Server implements Machine<Json, DiskEntry> {
     const { env, votes, log, role } = this;
     const follower = new Follower(leader, env, votes, log, this.readNumbers);
     this.role = follower;
+    if (leader !== null) this.attempts.delete(leader);
     role.end(votedFor);
     if (role.name === 'leader') this.electionTimer.start();
     return follower;
@@ -314,7 +329,6 @@ export class Server implements Machine<Json, DiskEntry> {
     }
     follower.appendEntries(from, message);
     if (message.entries.length === 0) this.askAgain(follower);
-    this.succeedIfReady(follower);
   }
 
   /** With a heartbeat, a follower asks again for what has not arrived. */
@@ -332,8 +346,6 @@ export class Server implements Machine<Json, DiskEntry> {
     const { log, env, votes } = this;
     const follower = this.follow(from, term);
     if (follower === null) return;
-    // To a follower that needs a snapshot, the leader repeats the first part in place of heartbeats.
-    if (part.part === 0) this.askAgain(follower);
     const { fetch, state } = this.transfer.receive(from, part, log.commitIndex);
     if (fetch !== null) this.fetchSnapshot(from, fetch);
     if (state === null) return;
@@ -341,7 +353,7 @@ export class Server implements Machine<Json, DiskEntry> {
     log.install(snapshot);
     env.checkpoint([{ snapshot }, ...votes.records, ...log.recordsAfter(snapshot.index)]);
     follower.verified(snapshot.index);
-    this.succeedIfReady(follower);
+    follower.acceptEarly();
   }
 
   /** A server that has forgotten its votes cannot tell who leads. */
@@ -354,10 +366,9 @@ export class Server implements Machine<Json, DiskEntry> {
     const { role, votes } = this;
     if (message.term !== votes.currentTerm || role.name !== 'follower' || role.leader !== from) return;
     if (message.type === 'readIndexReply') role.readIndexReply(message);
-    else if (message.type === 'timeoutNow') {
-      role.successionAt = message.lastLogIndex;
-      this.succeedIfReady(role);
-    } else if (message.recovery === votes.recovery) votes.endRecovery(from);
+    else if (message.type === 'timeoutNow')
+      role.succession = { index: message.lastLogIndex, untilMs: this.env.now() + this.electionTimer.rangeMs[0] };
+    else if (message.recovery === votes.recovery) votes.endRecovery(from);
   }
 
   /** The leader has chosen this server as the next one (dissertation §3.10). The others need not be asked first. */
@@ -374,7 +385,7 @@ export class Server implements Machine<Json, DiskEntry> {
     const { role } = this;
     if (role.name !== 'leader' || message.term < this.votes.currentTerm) return;
     if (message.type === 'appendEntriesReply') role.appendEntriesReply(from, message);
-    else if (message.type === 'fetchSnapshot') role.fetchSnapshot(from, message);
+    else if (message.type === 'fetchSnapshot') role.replication.fetchSnapshot(from, message);
     else if (message.type === 'readIndex') role.readIndex(from, message);
     else role.confirmed(from, message.round);
     this.stepDownIfRemoved(role);
