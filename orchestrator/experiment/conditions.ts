@@ -72,7 +72,7 @@ function countOf(nodes: Placement['nodes']): number {
 }
 
 /** The members that network.rtt has pairs for; null: it fits any number. */
-export function membersByRtt({ rtt: values = [] }: Network, spares: Placement['spares']): number | null {
+export function membersByRtt({ rtt: values = [] }: Pick<Network, 'rtt'>, spares: Placement['spares']): number | null {
   return values.length > 1 ? Math.max(1, nodesWith(values.length) - countOf(spares)) : null;
 }
 

@@ -73,6 +73,10 @@ test.each([
   [['--wan', 'aws-5', '--clients', 'us-east-1:many'], '--clients: "us-east-1:many" has no weight'],
   [['--wan', 'aws-5', '--rate', '100'], '--rate: "100" has no unit'],
   [['--tolerate', '1'], '--wan'],
+  [['--rtt', '12,70'], '--rtt: 2 values fit no number of nodes'],
+  [['--rtt', '12,70,80', '--nodes', '5'], '--rtt has the pairs of 3 nodes'],
+  [['--rtt', '20', '--loss', 'much'], '--loss: '],
+  [['--rtt', '20', '--clients', 'fra'], '--clients: "fra" is not a region'],
 ])('%s is refused', async (args, message) => {
   const { code, stderr } = await lab('advise', ...args);
   expect({ code, stderr }).toEqual({ code: 3, stderr: expect.stringContaining(message) as string });

@@ -5,9 +5,9 @@ import type { Json } from '../../../node/contract.ts';
 import { formatMs, lowerMedian, NOTHING } from '../../format/figures.ts';
 import { alignedRows } from '../../format/plain-table.ts';
 import { numberOf, type Value } from '../gate/figures.ts';
-import { CLOCKS, type Chosen } from './candidates.ts';
-import { type Advised, isConfirmed } from './confirmed.ts';
-import type { Wish } from './wish.ts';
+import { ALIKE_MS, type Chosen, CLOCKS, GOALS } from './candidates.ts';
+import { type Advised, isConfirmed, lowestMeasured } from './confirmed.ts';
+import { LAN, type Wish } from './wish.ts';
 
 export function labelOf({ candidate: { protocol, options } }: Pick<Chosen, 'candidate'>): string {
   const words = Object.entries(options).map(([name, value]) => `${name} ${valueText(value)}`);
@@ -36,59 +36,44 @@ function ms(value: Value | undefined): string {
 function reasonsOf({ candidate, bestOf, measured }: Advised, all: readonly Advised[]): string {
   if (!isConfirmed({ measured }))
     return `not recommended: ${measured.violated.length > 0 ? 'it violates a claim' : 'a run is invalid'}`;
-  const least = (of: (one: Advised) => number) =>
-    all.filter(isConfirmed).every((other) => of(other) >= of({ candidate } as Advised) - 0.5);
-  const firsts = [
-    least(({ candidate: one }) => one.p50Ms)
-      ? 'lowest p50 of all'
-      : bestOf.includes('p50')
-        ? `${candidate.protocol}'s lowest p50`
-        : [],
-    least(({ candidate: one }) => one.p99Ms)
-      ? 'lowest p99 of all'
-      : bestOf.includes('p99')
-        ? `${candidate.protocol}'s lowest p99`
-        : [],
-  ].flat();
-  return `${firsts.join(', ')}: ${candidate.because}`;
+  const firsts = GOALS.flatMap((goal) => {
+    const [ms, leastMs] = [measured[`${goal}Ms`], lowestMeasured(all, goal)?.measured[`${goal}Ms`]];
+    if (typeof ms !== 'number') return [];
+    if (ms <= Number(leastMs) + ALIKE_MS) return `lowest ${goal} of all`;
+    return bestOf.includes(goal) ? `${candidate.protocol}'s lowest ${goal}` : [];
+  });
+  return firsts.length === 0 ? candidate.because : `${firsts.join(', ')}: ${candidate.because}`;
 }
 
 const HEAD = [
-  '',
-  'led from',
-  'p50 ms',
-  'measured',
-  'p99 ms',
-  'measured',
-  'outage ms',
-  'measured',
-  'timeout or period ms',
-  'why',
+  ['', '', 'commit', '', 'commit', '', 'downtime', '', 'timeout or', ''],
+  ['', 'led from', 'p50 ms', 'formula', 'p99 ms', 'formula', 'ms', 'formula', 'period ms', 'why'],
 ];
 
-export function renderAdvice(
-  { wan, nodes, tolerate, clients, rate }: Wish,
-  all: readonly Advised[],
-  leftOut: readonly string[],
-  tried: number,
-): string {
+function networkOf({ wan, conditions = {} }: Wish): string {
+  const words = Object.entries(conditions).map(([name, value]) => `${name} ${value}`);
+  return [...(wan === LAN && 'rtt' in conditions ? [] : [wan]), ...words].join(', ');
+}
+
+export function renderAdvice(wish: Wish, all: readonly Advised[], leftOut: readonly string[], tried: number): string {
+  const { nodes, tolerate, clients, rate } = wish;
   const weight = Object.values(clients).reduce((sum, each) => sum + each, 0);
   const from = Object.entries(clients)
     .map(([region, each]) => `${region} ${Math.round((100 * each) / weight)} %`)
     .join(', ');
   const rows = [
-    HEAD,
+    ...HEAD,
     ...all.map((one, index) => {
       const { candidate, outage, measured } = one;
       return [
         `${index + 1}. ${labelOf(one)}`,
         candidate.leaderRegion ?? 'by turns',
-        ms(candidate.p50Ms),
         ms(measured.p50Ms),
-        ms(candidate.p99Ms),
+        ms(candidate.p50Ms),
         ms(measured.p99Ms),
+        ms(candidate.p99Ms),
+        ms(medianOf(measured.downtimesMs)),
         ms(outage?.meanMs),
-        ms(medianOf(measured.outagesMs)),
         candidate.timesMs.map((time) => String(Math.round(time))).join('…'),
         reasonsOf(one, all),
       ];
@@ -100,15 +85,15 @@ export function renderAdvice(
     ...one.measured.invalid.map((text) => `invalid  ${labelOf(one)}: ${text}`),
   ]);
   return [
-    `${wan}: nodes in ${nodes.join(', ')}; ${tolerate} may be down; ${rate} from ${from}`,
+    `${networkOf(wish)}: nodes in ${nodes.join(', ')}; ${tolerate} may be down; ${rate} from ${from}`,
     '',
     ...alignedRows(rows, (column) => column >= 2 && column <= 8),
     '',
     ...wrong,
-    `p50 and p99 without faults, by the closed forms of ${tried} choices, the best of each protocol then run on ` +
-      `sim; clocks within ${CLOCKS}, 1 ms for a durable write`,
-    'outage: from the crash of the leader to the first commit, the mean of 10,000 elections beside the median of ' +
-      'simulated crashes; of a protocol led by turns one node is killed',
+    `latency: measured in one simulated run without faults; clocks within ${CLOCKS}, 1 ms for a durable write`,
+    `formula: the prediction, which ignores loss for latency; it chose the ones to simulate from ${tried} candidates`,
+    'downtime: median of 3 simulated crashes of the leader (where nodes lead by turns, of n1); its formula is the ' +
+      'mean of 10,000 elections',
     ...leftOut.map((text) => `left out: ${text}`),
   ].join('\n');
 }

@@ -53,7 +53,7 @@ const PLAIN: Conditions = { name: 'advice', measure: '20s', repeat: 1, crash: fa
 
 /** The experiment as its file would have it. Where nodes lead in turn, one of them is crashed all the same. */
 export function experimentFor(
-  { nodes, clients, wan, rate }: Wish,
+  { nodes, clients, wan, conditions, rate }: Wish,
   { protocol, options, leader }: Entry,
   { name, measure, repeat, crash }: Conditions,
 ): Json {
@@ -62,7 +62,7 @@ export function experimentFor(
     protocols: [{ [protocol]: options }],
     nodes,
     ...(leader === null ? {} : { leader }),
-    network: { wan },
+    network: { wan, ...conditions },
     clocks: { offset: CLOCKS },
     disk: { fsync: '1ms' },
     load: { workload: 'register', keys: 1000, rate, clients, timeout: '10s' },
@@ -174,7 +174,7 @@ function candidateOf(
 }
 
 /** The expected outage after a crash of the leader; null where the protocol does not describe its elections. */
-function outageOf(
+export function outageOf(
   { registry }: Planner,
   { plan, protocol, leader }: Candidate,
   trials?: number,
@@ -192,7 +192,8 @@ function outageOf(
   );
 }
 
-export type Goal = 'p50' | 'p99';
+export const GOALS = ['p50', 'p99'] as const;
+export type Goal = (typeof GOALS)[number];
 /** A choice with the goals that it is the best for, and its expected outage. */
 export type Chosen = {
   readonly candidate: Candidate;
@@ -204,14 +205,17 @@ export type Chosen = {
  * Latencies that differ by less than this count as equal. Then the shorter outage decides, and after it the order of
  * the offers.
  */
-const ALIKE_MS = 0.5;
+export const ALIKE_MS = 0.5;
 const TRIALS_TO_CHOOSE = 2_000;
 
-/** The best candidates of each protocol for either goal, with the best of all first. */
-export function shortlist(planner: Planner, all: readonly Candidate[]): readonly Chosen[] {
+/** The best candidates of each protocol for either goal by the formulas, with the best of all first. */
+export function shortlist(
+  planner: Planner,
+  all: readonly Candidate[],
+): readonly Pick<Chosen, 'candidate' | 'bestOf'>[] {
   const chosen = new Map<Candidate, Goal[]>();
   for (const protocol of new Set(all.map((candidate) => candidate.protocol))) {
-    for (const goal of ['p50', 'p99'] as const) {
+    for (const goal of GOALS) {
       const best = bestFor(
         planner,
         all.filter((candidate) => candidate.protocol === protocol),
@@ -221,7 +225,7 @@ export function shortlist(planner: Planner, all: readonly Candidate[]): readonly
     }
   }
   return [...chosen]
-    .map(([candidate, bestOf]) => ({ candidate, bestOf, outage: outageOf(planner, candidate) }))
+    .map(([candidate, bestOf]) => ({ candidate, bestOf }))
     .sort((a, b) => a.candidate.p50Ms - b.candidate.p50Ms || a.candidate.p99Ms - b.candidate.p99Ms);
 }
 

@@ -1,13 +1,23 @@
 // What a user wants to run: a network, nodes in its regions, how many of them may be down, and where the clients are.
 // It is read from command-line flags; every error names the flag and the remedy.
 
+import { z } from 'zod';
 import type { Profile } from '../../../netem/profiles.ts';
 import { LabError } from '../../errors.ts';
+import { CONDITIONS_SHAPE, membersByRtt } from '../../experiment/conditions.ts';
+import { looksLikeNode } from '../../faults/selector.ts';
 import { didYouMean } from '../../format/suggest.ts';
+
+const CONDITIONS = ['rtt', 'loss', 'jitter', 'bandwidth'] as const;
+export type LinkConditions = { readonly [key in (typeof CONDITIONS)[number]]?: string };
+
+export const LAN = 'lan';
 
 export type Wish = {
   /** As in network.wan of an experiment. */
   readonly wan: string;
+  /** The other keys of network, as they were typed. Absent: none. */
+  readonly conditions?: LinkConditions;
   /** The region of each node. */
   readonly nodes: readonly string[];
   readonly tolerate: number;
@@ -28,6 +38,37 @@ function regionOf(text: string, flag: string, { name, regions }: Profile): strin
   if (!regions.includes(region))
     refuse(`${flag}: ${JSON.stringify(region)} is not a region of ${name}`, didYouMean(region, regions));
   return region;
+}
+
+/** members: the number of nodes that --rtt has pairs for; null: any number. */
+export function conditionsOf(flags: LinkConditions): {
+  readonly conditions: LinkConditions;
+  readonly members: number | null;
+} {
+  const conditions = Object.fromEntries(
+    CONDITIONS.flatMap((key) => (flags[key] === undefined ? [] : [[key, flags[key]]])),
+  );
+  const parsed = z.object(CONDITIONS_SHAPE).safeParse(conditions);
+  if (parsed.success) return { conditions, members: membersByRtt(parsed.data, 0) };
+  const [issue] = parsed.error.issues;
+  const [problem, remedy = 'see lab advise --help'] = issue?.message.split('\n') ?? [];
+  return refuse(`--${String(issue?.path[0])}: ${problem}`, remedy);
+}
+
+/** --rtt without --wan: each node is in a region of its own, which --nodes may name. */
+export function placesByRtt(given: string | undefined, members: number, lan: Profile): Profile {
+  const isCount = given === undefined || /^\s*\d+\s*$/.test(given);
+  const count = Math.max(1, Math.min(Number(given ?? members), MOST_NODES + 1));
+  const regions = isCount
+    ? Array.from({ length: count }, (_, index) => `dc${index + 1}`)
+    : given.split(',').map((name) => name.trim());
+  const bad = regions.find((name) => looksLikeNode(name) || !/^[a-z][a-z0-9-]{0,39}$/.test(name));
+  if (bad !== undefined)
+    refuse(
+      `--nodes: ${JSON.stringify(bad)} cannot name a region`,
+      'use up to 40 of a-z, 0-9 and -, such as fra; names like n1 are for nodes',
+    );
+  return { ...lan, name: 'the network of --rtt', regions };
 }
 
 /** given: a number of nodes, or their regions separated by commas. Absent: one node in each region. */
