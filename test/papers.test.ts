@@ -9,8 +9,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { BUILTINS } from '../orchestrator/builtins.ts';
 import type { Picture } from '../orchestrator/cli/json-documents.ts';
 import type { Plan } from '../orchestrator/kinds.ts';
+import { estimateOf } from '../orchestrator/report/plots/style.ts';
 import { fitCosts } from '../orchestrator/studies/calibration.ts';
-import { bootstrapInterval } from '../orchestrator/studies/statistics/bootstrap.ts';
 import type { CpuCosts } from '../sim/processor.ts';
 import { runLab } from './lab-in-process.ts';
 import { simulatorOf } from './simulated.ts';
@@ -69,11 +69,10 @@ load: { rate: max, connections: 8, target: leader, reads: 0%, value: ${value} }`
   });
 });
 
-test('the interval of many runs is that of the normal distribution, and a single run has none', () => {
-  const interval = bootstrapInterval(Array.from({ length: 400 }, (_, index) => index % 2));
-  expect(interval?.low).toBeCloseTo(0.5 - 1.96 / 40, 2);
-  expect(interval?.high).toBeCloseTo(0.5 + 1.96 / 40, 2);
-  expect(bootstrapInterval([1])).toBeNull();
+test('a mark is the median of the runs and its line their range, which a single run does not have', () => {
+  const of = (...values: number[]) => estimateOf(values.map((value) => ({ value, unit: 'ms', bound: '=' })));
+  expect(of(12, 900, 10)).toMatchObject({ value: 12, low: 10, high: 900, runs: 3 });
+  expect(of(12)).toMatchObject({ value: 12, low: null, high: null });
 });
 
 describe('lab plot', () => {
@@ -119,7 +118,7 @@ sweep: { load.rate: [10/s, 200/s], disk.fsync: [1ms, 9ms] }
     expect(pictures.map(({ name }) => name)).toContain('cdf');
   });
 
-  test('a point is the mean of the runs in the table, each simulation counts once, and overload is marked', () => {
+  test('a point is the median of the runs in the table, each simulation counts once, and overload is marked', () => {
     expect(said).toBe('left out 4 of 12 runs: later ones take their place\n');
     const wanted = { 'load.rate': '10', 'disk.fsync': '1', figure: 'commit.p50', region: '', phase: '' };
     const [low = 0, high = 0] = parse<Row>(read('out/figures.csv'), { columns: true })
@@ -127,9 +126,10 @@ sweep: { load.rate: [10/s, 200/s], disk.fsync: [1ms, 9ms] }
       .map((row) => Number(row['value']))
       .sort((a, b) => a - b);
     expect(valuesOf('throughput-latency@fsync=1ms')).toMatchObject([
-      { value: (low + high) / 2, low, high, runs: 2, isOverloaded: false },
+      { value: low, low, high, runs: 2, isOverloaded: false },
       { isOverloaded: true },
     ]);
+    expect(read('out/regions.svg')).toContain('median and range of 2 runs');
   });
 
   test('takes other plots from a file, and a distribution with unanswered commands ends below 100 %', async () => {

@@ -1,12 +1,31 @@
-// Plots that are made of one figure of each run: bars, curves and surfaces. Each mark is the mean of the repetitions.
+// Plots that are made of one figure of each run: bars, curves and surfaces. Each mark is the median of the repetitions.
 
 import type { PhaseRow, Summary } from '../../kinds.ts';
 import { quantityOf } from '../../units.ts';
 import { textOf } from './choices.ts';
 import { type Drawing, groupedBy, isOverloaded, panelsOf } from './plotted.ts';
-import { bySeries, estimateOf, FONT_PT, HEIGHT_PT, intervals, numbers, type Spec, titleOf } from './style.ts';
+import {
+  bySeries,
+  type Estimate,
+  estimateOf,
+  FONT_PT,
+  HEIGHT_PT,
+  ranges,
+  numbers,
+  type Spec,
+  titleOf,
+} from './style.ts';
 
 const BOUND = '>: a lower bound, as commands got no answer';
+const OVERLOADED = 'hollow: overloaded, fewer answers than commands';
+
+/** The lines below a picture: what marks of several runs mean, and `note` where it applies. */
+function caption(values: readonly Estimate[], what: string, note: string | false): readonly string[] | undefined {
+  const counts = values.map(({ runs }) => runs);
+  const [least, most] = [Math.min(...counts), Math.max(...counts)];
+  const lines = [most > 1 && `${what} of ${least === most ? most : `${least} to ${most}`} runs`, note];
+  return lines.some((line) => line !== false) ? lines.filter((line) => line !== false) : undefined;
+}
 
 export function regions(drawing: Drawing): Spec {
   return bars(drawing, 'client region', (summary) =>
@@ -33,7 +52,7 @@ function bars(
     data: { values },
     width: widthPt,
     height: HEIGHT_PT,
-    title: values.some(({ isBound }) => isBound) ? BOUND : undefined,
+    title: caption(values, 'median and range', values.some(({ isBound }) => isBound) && BOUND),
     encoding: {
       x: categories(
         'name',
@@ -48,7 +67,7 @@ function bars(
         mark: { type: 'bar', stroke: 'black', strokeWidth: 0.3 },
         encoding: { y, fill: { ...bySeries(series), legend: { symbolStrokeWidth: 0.3, symbolSize: 50 } } },
       },
-      intervals(y),
+      ranges(y),
       {
         transform: [{ filter: 'datum.isBound' }],
         mark: { type: 'text', text: '>', dy: -4 },
@@ -100,10 +119,10 @@ function curves({ series, figure, widthPt }: Drawing, values: ReturnType<typeof 
     data: { values },
     width: widthPt,
     height: HEIGHT_PT,
-    title: values.some((each) => each.isOverloaded) ? 'hollow: overloaded, fewer answers than commands' : undefined,
+    title: caption(values, 'median and range', values.some((each) => each.isOverloaded) && OVERLOADED),
     encoding: { x },
     layer: [
-      intervals(y),
+      ranges(y),
       { mark: 'line', encoding: { y, color, order: { field: 'place' } } },
       { mark: { ...point, size: { expr: 'datum.size' } }, encoding: { y, color, shape } },
       {
@@ -159,7 +178,7 @@ export function surface(drawing: Drawing): Spec {
   };
   return {
     data: { values },
-    title: values.some(({ isBound }) => isBound) ? BOUND : undefined,
+    title: caption(values, 'median', values.some(({ isBound }) => isBound) && BOUND),
     facet: { field: 'series', type: 'nominal', title: null, sort: series },
     ...layout,
     resolve: { axis: { x: 'independent' } },

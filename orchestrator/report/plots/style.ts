@@ -1,10 +1,10 @@
 // What all plots share, in the words of Vega-Lite. One unit is a point, so that a picture has its size in print.
 
 import type { Json } from '../../../node/contract.ts';
+import { lowerMedian } from '../../format/figures.ts';
+import { headingOf } from '../../format/latency-metrics.ts';
 import type { Figure } from '../../kinds.ts';
 import { METRICS } from '../../metrics/names.ts';
-import { mean } from '../../metrics/statistics.ts';
-import { bootstrapInterval } from '../../studies/statistics/bootstrap.ts';
 
 export type Spec = { readonly [key: string]: Json | undefined };
 
@@ -73,10 +73,7 @@ export function numbers(field: string, title: string, values: readonly (number |
 
 export function titleOf(figure: string): string {
   const unit = METRICS.find(({ name }) => name === figure)?.unit ?? '';
-  const words = figure
-    .replaceAll(/[A-Z]/g, (capital) => ` ${capital.toLowerCase()}`)
-    .replace(/^commit\.p50$/, 'median latency')
-    .replace(/^commit\.(.*)/, '$1 latency');
+  const words = headingOf(figure);
   return unit === '' ? words : `${words} (${unit === '/s' ? 'commands/s' : unit})`;
 }
 
@@ -89,16 +86,19 @@ export type Estimate = {
   readonly isBound: boolean;
 };
 
-/** The mean of one figure of each run, with its interval. Where a run has no value, there is none. */
+/**
+ * The median and the range of one metric of each run, as in the table of `lab run`; none where a run has no value. A
+ * confidence interval would need a distribution: for a few skewed values, the usual ones cover far less than they say.
+ */
 export function estimateOf(figures: readonly (Figure | undefined)[]): Estimate {
-  const values = figures.flatMap((figure) => figure?.value ?? []);
-  const isWhole = values.length === figures.length && values.length > 0;
-  const { low = null, high = null } = (isWhole ? bootstrapInterval(values) : null) ?? {};
+  const values = figures.flatMap((figure) => figure?.value ?? []).sort((a, b) => a - b);
+  const known = values.length === figures.length ? values : [];
+  const [low = null, high = null] = known.length > 1 ? [known[0], known.at(-1)] : [];
   const isBound = figures.some((figure) => figure !== undefined && figure.bound !== '=');
-  return { value: isWhole ? mean(values) : null, low, high, runs: figures.length, isBound };
+  return { value: lowerMedian(known) ?? null, low, high, runs: figures.length, isBound };
 }
 
-export function intervals(y: Spec): Spec {
+export function ranges(y: Spec): Spec {
   return {
     mark: { type: 'rule', strokeWidth: 0.8, color: '#666666' },
     encoding: { y: { ...y, field: 'low' }, y2: { field: 'high' } },

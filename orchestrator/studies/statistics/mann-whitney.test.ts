@@ -1,7 +1,8 @@
 // Tests the rank test against exact tables, with ties and with too few runs.
 
 import { describe, expect, test } from 'vitest';
-import { corrected, leastP, rankTest } from './mann-whitney.ts';
+import { randomStream } from '../../../node/kit/random.ts';
+import { corrected, leastP, rankTest, ratioInterval } from './mann-whitney.ts';
 
 describe('rankTest', () => {
   test('5 and 5 runs cannot go below p = 0.0079, 3 and 3 not below 0.1', () => {
@@ -49,3 +50,38 @@ test('Holm multiplies the least p by all, the next by one less, and keeps their 
   for (const [index, value] of [0.03, 0.06, 0.06, 0.02].entries()) expect(values[index]).toBeCloseTo(value, 12);
   expect(corrected([0.9, 0.6])).toEqual([1, 1]);
 });
+
+test('the interval of a ratio has the ranks of the published tables, and none for too few or zero values', () => {
+  // For 5 and 5 values the critical U at 5 % is 2: the third smallest and the third largest of the 25 ratios.
+  expect(ratioInterval([1, 1, 1, 1, 2], [10, 20, 30, 40, 50])).toEqual({ low: 10, high: 50, confidence: 0.95 });
+  expect(ratioInterval([1, 10, 100, 1000, 10_000], [1, 2, 3, 4, 5])).toEqual({
+    low: 0.0003,
+    high: 3,
+    confidence: 0.95,
+  });
+  expect(ratioInterval([1, 2, 4], [4, 5, 6])).toEqual({ low: 1, high: 6, confidence: 0.9 });
+  expect([ratioInterval([1, 2], [3, 4]), ratioInterval([0, 1, 2], [3, 4, 5])]).toEqual([null, null]);
+});
+
+const DRAWS = 2_000;
+const SHAPES: { readonly [shape: string]: (uniform: number) => number } = {
+  uniform: (uniform) => 1 + uniform,
+  exponential: (uniform) => -Math.log(1 - uniform),
+  pareto: (uniform) => 1 / (1 - uniform),
+  'two peaks': (uniform) => (uniform < 0.8 ? 1 : 3) + uniform / 10,
+};
+
+test.each([3, 5, 10])(
+  'the interval of %d runs covers the true ratio as often as it says, on skewed data too',
+  (runs) => {
+    for (const [shape, valueAt] of Object.entries(SHAPES)) {
+      const random = randomStream('coverage', shape, runs);
+      const draw = (factor: number) => Array.from({ length: runs }, () => factor * valueAt(random()));
+      const intervals = Array.from({ length: DRAWS }, () => ratioInterval(draw(1), draw(1.5)));
+      const covered = intervals.filter((each) => each !== null && each.low <= 1.5 && each.high >= 1.5).length / DRAWS;
+      // Three standard errors of so many draws are 2 %.
+      expect(covered, shape).toBeGreaterThan((intervals[0]?.confidence ?? 1) - 0.02);
+      expect(covered, shape).toBeLessThan(0.99);
+    }
+  },
+);

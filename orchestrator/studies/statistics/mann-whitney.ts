@@ -5,6 +5,7 @@
 import { assert } from '../../../node/assert.ts';
 
 export const MOST_RUNS = 100;
+const ROUNDING = 1e-12;
 
 /** Twice the mid-rank of each value, so that ties have whole numbers. */
 function doubledRanks(values: readonly number[]): readonly number[] {
@@ -52,6 +53,28 @@ export function rankTest(left: readonly number[], right: readonly number[]): num
     1,
     [...sums].reduce((share, [sum, ways]) => (apart(sum) >= observed ? share + ways : share), 0),
   );
+}
+
+/** confidence: the probability that it covers the true ratio, at least. */
+export type RatioInterval = { readonly low: number; readonly high: number; readonly confidence: number };
+
+/** Three runs on each side reach only the second. */
+const CONFIDENCES = [0.95, 0.9];
+
+/**
+ * By which factor the right values lie above the left ones: all factors that the rank test does not reject (Hodges and
+ * Lehmann). It assumes no distribution, only that both sides have about the same relative spread. Returns null for too
+ * few values, and unless all are positive numbers.
+ */
+export function ratioInterval(left: readonly number[], right: readonly number[]): RatioInterval | null {
+  const all = [...left, ...right];
+  const confidence = CONFIDENCES.find((level) => leastP(left.length, right.length) <= 1 - level + ROUNDING);
+  if (confidence === undefined || !all.every((value) => value > 0 && value < Infinity)) return null;
+  const ratios = left.flatMap((base) => right.map((value) => value / base)).sort((a, b) => a - b);
+  const shares = [...distribution([...all.keys()], left.length)].sort(([a], [b]) => a - b).map(([, share]) => share);
+  let tail = 0;
+  const outside = shares.findIndex((share) => (tail += share) > (1 - confidence) / 2 + ROUNDING) - 1;
+  return { low: ratios[outside] as number, high: ratios.at(-1 - outside) as number, confidence };
 }
 
 /** The smallest p value that this many runs on each side can reach. */
