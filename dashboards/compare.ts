@@ -22,9 +22,9 @@ const RUN_COLUMNS: readonly Column[] = [
   ['rtt_ms', 'median RTT'],
   'offered',
   'throughput',
-  ['commit.p50', 'p50'],
-  ['commit.p99', 'p99'],
-  ['optimum.ratio', 'measured / optimum'],
+  ['commit.p50', 'commit p50'],
+  ['commit.p99', 'commit p99'],
+  ['optimum.ratio', 'optimum ratio'],
   'errors',
   'outage',
   'because',
@@ -43,7 +43,7 @@ const RUNS = widths(
     },
     { because: 'why this verdict' },
   )
-    .overrideByName('measured / optimum', RATIO_COLUMN)
+    .overrideByName('optimum ratio', RATIO_COLUMN)
     .overrideByRegexp('/^(offered|throughput)$/', [
       { id: 'unit', value: UNITS.perSecond },
       { id: 'decimals', value: 1 },
@@ -63,9 +63,9 @@ const RUNS = widths(
     'median RTT': 105,
     offered: 80,
     throughput: 95,
-    p50: 75,
-    p99: 75,
-    'measured / optimum': 150,
+    'commit p50': 95,
+    'commit p99': 95,
+    'optimum ratio': 115,
     errors: 65,
     outage: 75,
   },
@@ -77,11 +77,11 @@ const LATENCY = bars({
   unit: UNITS.ms,
   none: NO_RUNS,
   name: 'title',
-  targets: [table('A', ofCounted('title', ['commit.p50', 'p50'], ['commit.p99', 'p99']))],
+  targets: [table('A', ofCounted('title', ['commit.p50', 'commit p50'], ['commit.p99', 'commit p99']))],
 });
 
 const RATIOS = bars({
-  title: 'Measured / optimum',
+  title: 'Optimum ratio',
   description:
     'Measured p50 over the p50 of the closed form: 1 (the line) is the least that the network allows. Runs ' +
     'without a closed form are left out.',
@@ -91,7 +91,7 @@ const RATIOS = bars({
   limit: [1, 'green'],
   decimals: 3,
   softMax: RATIO_TO,
-  targets: [table('A', `${ofCounted('title', ['optimum.ratio', 'measured / optimum'])} AND "optimum.ratio" > 0`)],
+  targets: [table('A', `${ofCounted('title', ['optimum.ratio', 'optimum ratio'])} AND "optimum.ratio" > 0`)],
 });
 
 /** A figure along the axis that is chosen above, a line for each protocol. Repetitions have their median. */
@@ -117,11 +117,11 @@ function along(title: string, [name, short]: readonly [string, string], unit: Un
   });
 }
 
-const P50 = along('Median latency along the sweep', ['commit.p50', 'p50'], UNITS.ms, 'p50 of what clients waited.');
-const P99 = along('99th percentile along the sweep', ['commit.p99', 'p99'], UNITS.ms, 'p99 of what clients waited.');
+const P50 = along('Commit p50 along the sweep', ['commit.p50', 'commit p50'], UNITS.ms, 'p50 of what clients waited.');
+const P99 = along('Commit p99 along the sweep', ['commit.p99', 'commit p99'], UNITS.ms, 'p99 of what clients waited.');
 const COMMITS = along(
-  'Commits along the sweep',
-  ['throughput', 'commits'],
+  'Throughput along the sweep',
+  ['throughput', 'throughput'],
   UNITS.perSecond,
   'Commands answered ok per second.',
 );

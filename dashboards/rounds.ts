@@ -81,7 +81,7 @@ const HEADLINE = [
   ),
   count('Commands in a round', 'Mean over the rounds of the measure window.', 'mean("commits")', UNITS.count),
   figure(
-    'p50',
+    'Commit p50',
     'Median commit latency of the run. A command waits for the end of its round, so half a round is in it.',
     'commit.p50',
     'after the run',
@@ -216,7 +216,7 @@ const RUNS = widths(
       'title',
       'run',
       'verdict',
-      ['commit.p50', 'p50'],
+      ['commit.p50', 'commit p50'],
       ['clockError.max', 'largest clock error'],
       'folder',
       'started',
@@ -224,7 +224,7 @@ const RUNS = widths(
     )} FROM "run" WHERE ${by('experiment')} ORDER BY time DESC LIMIT 100`,
     link: toRun('Rounds of this run', 'lab-rounds'),
   }),
-  { began: 125, verdict: 75, p50: 80, 'largest clock error': 130 },
+  { began: 125, verdict: 75, 'commit p50': 95, 'largest clock error': 130 },
 );
 
 export function roundsBoard(): Dashboard {

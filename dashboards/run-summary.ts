@@ -34,7 +34,7 @@ export const HEADLINE = [
   [
     3,
     figure(
-      'Commits',
+      'Throughput',
       'throughput',
       UNITS.perSecond,
       'Commands answered ok in the measure window, per second of it; while the run goes on, in the last second.',
@@ -44,7 +44,7 @@ export const HEADLINE = [
   [
     3,
     figure(
-      'p50',
+      'Commit p50',
       'commit.p50',
       UNITS.ms,
       'Median commit latency that clients saw in the measure window: from the intended send time to the final ok. ' +
@@ -55,7 +55,7 @@ export const HEADLINE = [
   [
     3,
     figure(
-      'p99',
+      'Commit p99',
       'commit.p99',
       UNITS.ms,
       'Commit latency, 99th percentile. `bounds` in the table below says where it is only a lower bound. While the ' +
@@ -66,7 +66,7 @@ export const HEADLINE = [
   [
     2,
     figure(
-      'Failed',
+      'Errors',
       'errors',
       UNITS.count,
       'Commands of the measure window that failed, or whose outcome is unknown; while the run goes on, so far.',
@@ -173,7 +173,7 @@ export const REASONS = [
   [
     4,
     figure(
-      'Measured / optimum',
+      'Optimum ratio',
       'optimum.ratio',
       UNITS.ratio,
       'Measured p50 over the p50 of the closed form of this network, of commands before the first fault. 1: ' +

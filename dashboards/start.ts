@@ -56,9 +56,9 @@ const NEWEST = widths(
         'run',
         'experiment',
         'verdict',
-        ['commit.p50', 'p50'],
-        ['commit.p99', 'p99'],
-        ['throughput', 'commits'],
+        ['commit.p50', 'commit p50'],
+        ['commit.p99', 'commit p99'],
+        'throughput',
         'outage',
         'folder',
         'because',
@@ -67,11 +67,21 @@ const NEWEST = widths(
       )} FROM "run" WHERE "state" != 'running' AND $timeFilter ORDER BY time DESC LIMIT 100`,
     },
     { because: 'why this verdict' },
-  ).overrideByName('commits', [
+  ).overrideByName('throughput', [
     { id: 'unit', value: UNITS.perSecond },
     { id: 'decimals', value: 1 },
   ]),
-  { began: 125, title: 260, experiment: 150, verdict: 75, p50: 80, p99: 80, commits: 80, outage: 80, folder: 275 },
+  {
+    began: 125,
+    title: 260,
+    experiment: 150,
+    verdict: 75,
+    'commit p50': 95,
+    'commit p99': 95,
+    throughput: 95,
+    outage: 80,
+    folder: 275,
+  },
 );
 
 export function startBoard(): Dashboard {

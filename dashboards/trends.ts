@@ -51,10 +51,10 @@ const RUN_COLUMNS = columns(
   'run',
   'folder',
   'verdict',
-  ['commit.p50', 'p50'],
-  ['commit.p99', 'p99'],
+  ['commit.p50', 'commit p50'],
+  ['commit.p99', 'commit p99'],
   'throughput',
-  ['optimum.ratio', 'measured / optimum'],
+  ['optimum.ratio', 'optimum ratio'],
   'machine',
   'started',
   'ended',
@@ -73,7 +73,7 @@ const RUNS = widths(
   )
     .overrideByName('revision', shortHash())
     .overrideByName('throughput', [{ id: 'unit', value: UNITS.perSecond }])
-    .overrideByName('measured / optimum', RATIO_COLUMN),
+    .overrideByName('optimum ratio', RATIO_COLUMN),
   {
     began: 125,
     revision: 85,
@@ -83,10 +83,10 @@ const RUNS = widths(
     title: 190,
     folder: 275,
     verdict: 75,
-    p50: 75,
-    p99: 75,
+    'commit p50': 95,
+    'commit p99': 95,
     throughput: 95,
-    'measured / optimum': 150,
+    'optimum ratio': 115,
   },
 );
 
@@ -116,13 +116,13 @@ export function trendsBoard(): Dashboard {
     rows: [
       row(
         9,
-        ofCommits('p50', 'commit.p50', UNITS.ms, 'Median commit latency.', true),
-        ofCommits('p99', 'commit.p99', UNITS.ms, 'Commit latency, 99th percentile.'),
+        ofCommits('Commit p50', 'commit.p50', UNITS.ms, 'Median commit latency.', true),
+        ofCommits('Commit p99', 'commit.p99', UNITS.ms, 'Commit latency, 99th percentile.'),
       ),
       row(
         9,
         ofCommits('Throughput', 'throughput', UNITS.perSecond, 'Commands answered ok per second.'),
-        ofCommits('Measured / optimum', 'optimum.ratio', UNITS.ratio, 'Measured p50 over that of the closed form.'),
+        ofCommits('Optimum ratio', 'optimum.ratio', UNITS.ratio, 'Measured p50 over that of the closed form.'),
       ),
       row(
         9,

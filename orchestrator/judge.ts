@@ -69,6 +69,7 @@ export function judge(plan: Plan, registry: JudgeRegistry, older = false): Judge
         regions: measured.regions,
         ...(measured.phases === undefined ? {} : { phases: measured.phases }),
         expected: measured.expected,
+        ...(measured.normalExpected === undefined ? {} : { normalExpected: measured.normalExpected }),
         ...(leader === undefined ? {} : { leader }),
         outages: measured.outages,
         silentNodes: measured.silentNodes,

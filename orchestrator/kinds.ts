@@ -434,6 +434,8 @@ export type Summary = {
   /** Those that the run has completed. Absent: the plan has none. */
   readonly phases?: readonly PhaseRow[];
   readonly expected: readonly ExpectedRow[];
+  /** The same for normal operation, where harmless faults make that longer than the time before the first fault. */
+  readonly normalExpected?: readonly ExpectedRow[];
   /** Absent: nobody led, leadership is not stable, or an older lab wrote the summary. */
   readonly leader?: RunLeader;
   readonly outages: readonly Outage[];

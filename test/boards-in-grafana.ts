@@ -121,7 +121,7 @@ export function testBoardsInGrafana(influx: FilledInflux): void {
       expect(problems.filter((problem) => hasForm || !problem.startsWith('Measured beside the closed form: '))).toEqual(
         [],
       );
-      expect(['Failed and unknown, by kind', 'Why this verdict', ...(hasForm ? [] : ['Measured / optimum'])]).toEqual(
+      expect(['Failed and unknown, by kind', 'Why this verdict', ...(hasForm ? [] : ['Optimum ratio'])]).toEqual(
         expect.arrayContaining(silent('lab-run', panels)),
       );
       expectHeadline(panels, run);
@@ -222,13 +222,13 @@ export function testBoardsInGrafana(influx: FilledInflux): void {
     [
       'an answer that is an error',
       { asked: 'optimum.ratio', status: 400, body: '{"error":"planted"}' },
-      'Measured / optimum: marked with an error',
+      'Optimum ratio: marked with an error',
     ],
     ['an answer without rows', { asked: 'optimum.ratio', status: 200, body: '{"results":[{"statement_id":0}]}' }, null],
   ] as const)('%s is seen', async (_, intercept, problem) => {
     const { page, panels, problems } = await shown('lab-run', runOf('raft', 'local'), 'light', intercept);
     if (problem !== null) expect(problems).toContain(problem);
-    else expect(silent('lab-run', panels)).toContain('Measured / optimum');
+    else expect(silent('lab-run', panels)).toContain('Optimum ratio');
     await page.context().close();
   });
 }

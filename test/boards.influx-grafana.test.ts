@@ -129,10 +129,10 @@ describe.each(['1.x', '2.7'] as const satisfies readonly InfluxVersion[])('Influ
       const now = await beginAgain(recorded, { folder, env: server.env, untilMs: 9_000 });
       const queries = queriesOf(readBoard('lab-run')).filter(isOfRunning);
       expect(queries.map(({ panel }) => panel?.title)).toEqual([
-        'Commits',
-        'p50',
-        'p99',
-        'Failed',
+        'Throughput',
+        'Commit p50',
+        'Commit p99',
+        'Errors',
         'Verdict',
         'New leaders',
       ]);

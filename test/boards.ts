@@ -69,12 +69,12 @@ export type Values = { readonly [variable: string]: string | readonly string[] }
 export const BOARDS = ['lab-start', 'lab-run', 'lab-compare', 'lab-rounds', 'lab-trends'];
 /** Panels that show one figure of a run's summary.json, and the name of that figure. */
 export const HEADLINE: { readonly [panel: string]: string } = {
-  Commits: 'throughput',
-  p50: 'commit.p50',
-  p99: 'commit.p99',
-  Failed: 'errors',
+  Throughput: 'throughput',
+  'Commit p50': 'commit.p50',
+  'Commit p99': 'commit.p99',
+  Errors: 'errors',
   'New leaders': 'leaderChanges',
-  'Measured / optimum': 'optimum.ratio',
+  'Optimum ratio': 'optimum.ratio',
 };
 
 export function readBoard(uid: string): Board {

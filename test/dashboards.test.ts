@@ -72,34 +72,42 @@ describe('a fault that is planted is found', () => {
     return { ...run, templating: { list: [{ ...first, query }, ...others] } };
   };
   test.each<readonly [string, Board, string]>([
-    ['an id twice', planted(() => ({ id: 1 })), 'p50: id 1'],
-    ['outside the grid', planted(({ gridPos }) => ({ gridPos: { ...gridPos, x: 23 } })), 'p50: outside the grid'],
-    ['over another', planted(({ gridPos }) => ({ gridPos: { ...gridPos, x: gridPos.x - 1 } })), 'p50: over Commits'],
+    ['an id twice', planted(() => ({ id: 1 })), 'Commit p50: id 1'],
+    [
+      'outside the grid',
+      planted(({ gridPos }) => ({ gridPos: { ...gridPos, x: 23 } })),
+      'Commit p50: outside the grid',
+    ],
+    [
+      'over another',
+      planted(({ gridPos }) => ({ gridPos: { ...gridPos, x: gridPos.x - 1 } })),
+      'Commit p50: over Throughput',
+    ],
     [
       'another data source',
       planted((panel) => ({ datasource: { type: 'influxdb', uid: 'mine' }, targets: panel.targets ?? [] })),
-      'p50: data source mine',
+      'Commit p50: data source mine',
     ],
-    ['an Angular panel', planted(() => ({ type: 'graph' })), 'p50: the kind of panel graph'],
-    ['no unit', without('unit'), 'p50: no unit'],
-    ['no words for nothing', without('noValue'), 'p50: no words for no value'],
-    ['no thresholds', without('thresholds'), 'p50: no thresholds'],
+    ['an Angular panel', planted(() => ({ type: 'graph' })), 'Commit p50: the kind of panel graph'],
+    ['no unit', without('unit'), 'Commit p50: no unit'],
+    ['no words for nothing', without('noValue'), 'Commit p50: no words for no value'],
+    ['no thresholds', without('thresholds'), 'Commit p50: no thresholds'],
     [
       'another measurement',
       asking('SELECT "p50" FROM "commit" WHERE "run" =~ /^${run:regex}$/'),
-      'panel p50 A: measurement commit',
+      'panel Commit p50 A: measurement commit',
     ],
     [
       'another field',
       asking('SELECT "p95" FROM "commits" WHERE "run" =~ /^${run:regex}$/'),
-      'panel p50 A: commits has no p95',
+      'panel Commit p50 A: commits has no p95',
     ],
     [
       'another tag',
       asking('SELECT "p50" FROM "commits" WHERE $timeFilter GROUP BY "node"'),
-      'panel p50 A: commits has no node',
+      'panel Commit p50 A: commits has no node',
     ],
-    ['a field without quotes', asking('SELECT mean(p50) FROM "commits"'), 'panel p50 A: the word p50'],
+    ['a field without quotes', asking('SELECT mean(p50) FROM "commits"'), 'panel Commit p50 A: the word p50'],
     [
       'a variable that is not there',
       asking('SELECT "p50" FROM "commits" WHERE "run" =~ /^${rune:regex}$/'),

@@ -26,8 +26,13 @@ export function rootCauseFirst(reasons: readonly Reason[]): readonly Reason[] {
   return reasons.toSorted((a, b) => EFFECTS.indexOf(a.effect) - EFFECTS.indexOf(b.effect) || rank(a) - rank(b));
 }
 
+/** A text in `invalid` that has no code still counts, so that no view takes such a run for valid. */
 export function reasonsOf(summary: Summary, effect: Reason['effect']): readonly Reason[] {
-  return (summary.reasons ?? rootCauseFirst(legacyReasons(summary))).filter((reason) => reason.effect === effect);
+  const coded = summary.reasons ?? rootCauseFirst(legacyReasons(summary));
+  const uncoded = summary.invalid
+    .filter((text) => coded.every((reason) => reason.text !== text))
+    .map((text): Reason => ({ code: 'other', effect: 'invalid', text, data: {} }));
+  return [...coded, ...uncoded].filter((reason) => reason.effect === effect);
 }
 
 /** Returns null for a valid run. */
@@ -53,7 +58,7 @@ export function failedRequests(runs: readonly Pick<Summary, 'metrics'>[]): Reaso
     code: 'requests-failed',
     effect: 'warning',
     text: `${percent} % of the requests failed or timed out (${failed} of ${requests})`,
-    data: { failed, requests },
+    data: { failed, requests, percent },
   };
 }
 

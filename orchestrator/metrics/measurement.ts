@@ -150,7 +150,7 @@ export class Measurement {
 
   finish(partial: boolean): Pick<
     Summary,
-    'metrics' | 'regions' | 'phases' | 'expected' | 'leader' | 'outages' | 'certificate' | 'machines'
+    'metrics' | 'regions' | 'phases' | 'expected' | 'normalExpected' | 'leader' | 'outages' | 'certificate' | 'machines'
   > &
     Validity & {
       readonly silentNodes: readonly SilentNode[];
@@ -176,6 +176,7 @@ export class Measurement {
       ? this.#crashes.beside(outages.rows, { plan, protocol: this.#protocol, facts, leaders: this.#leaders })
       : outages.rows;
     const steadyState = steady;
+    const latency = this.#latency(compared, expected, steadyState);
     const commands = this.#commands.figures(windowMs / 1000);
     const audited = {
       population,
@@ -190,7 +191,7 @@ export class Measurement {
       ...this.#flushes.figures(),
       'outage.expected': expectedOutageFigure(rows),
       ...optimumFigures(expected, plan),
-      ...this.#latencyFigures(compared, expected, steadyState),
+      ...latency.figures,
       ...this.#linkChanges.figures(),
       ...this.#audit.figures(audited),
       ...this.#retries.figures(),
@@ -206,6 +207,7 @@ export class Measurement {
       ),
       ...this.#parts(window),
       expected,
+      ...(latency.normalExpected === null ? {} : { normalExpected: latency.normalExpected }),
       ...(first === null ? {} : { leader: runLeaderOf({ plan, protocol: this.#protocol, facts }, first) }),
       outages: rows,
       silentNodes: this.#silentNodes.finish(this.#lastMs),
@@ -219,17 +221,14 @@ export class Measurement {
   }
 
   /** In most runs both windows are the same, and one pass over the commands serves both. */
-  #latencyFigures(
-    steady: ExpectedInput,
-    rows: readonly ExpectedRow[],
-    normal: Window,
-  ): { readonly [name: string]: Figure } {
+  #latency(steady: ExpectedInput, rows: readonly ExpectedRow[], normal: Window) {
     const latency = latencyIn(steady, rows);
     if (normal.fromMs === steady.steady.fromMs && normal.toMs === steady.steady.toMs)
-      return { ...steadyFigures(latency), ...normalFigures(steady, rows, latency) };
+      return { figures: { ...steadyFigures(latency), ...normalFigures(steady, rows, latency) }, normalExpected: null };
     const input = { ...steady, steady: normal, leader: this.#leaders.throughout(normal) };
-    const ownRows = expectedRows(input);
-    return { ...steadyFigures(latency), ...normalFigures(input, ownRows, latencyIn(input, ownRows)) };
+    const normalExpected = expectedRows(input);
+    const figures = normalFigures(input, normalExpected, latencyIn(input, normalExpected));
+    return { figures: { ...steadyFigures(latency), ...figures }, normalExpected };
   }
 
   #attributed(commitP50Ms: number | null): AttributionSummary | null {

@@ -12,9 +12,9 @@ import { number, table, words } from './html/table.ts';
 const whole = (value: number) => value.toFixed(0);
 const NAMES = ['phase', 'protocol', 'on'];
 const FIGURES = [
-  { head: 'p50 ms', figure: 'commit.p50', format: formatMs },
-  { head: 'p99 ms', figure: 'commit.p99', format: formatMs },
-  { head: 'commits/s', figure: 'throughput', format: whole },
+  { head: 'commit p50 ms', figure: 'commit.p50', format: formatMs },
+  { head: 'commit p99 ms', figure: 'commit.p99', format: formatMs },
+  { head: 'throughput /s', figure: 'throughput', format: whole },
   { head: 'errors', figure: 'errors', format: whole },
 ];
 

@@ -9,7 +9,7 @@ import { loadPlugins } from '../../runners/plugins/with-sinks.ts';
 import { readWholeRun } from '../../runners/results/manifest.ts';
 import { EVENTS_FILE, findRuns } from '../../runners/results/read-run.ts';
 import { type Comparison, doubtsIn, renderComparison } from '../../studies/compare/comparison-table.ts';
-import { rowsOf } from '../../studies/compare/rank-rows.ts';
+import { replacedMetrics, rowsOf } from '../../studies/compare/rank-rows.ts';
 import {
   differencesOf,
   type Entry,
@@ -109,16 +109,17 @@ function documentOf(comparison: Comparison): JsonDocuments['compare'] {
     world,
     runs: entries.map(({ folder }) => folder),
   });
+  const replaced = rowsOf(comparison.pairs, replacedMetrics);
   return {
     sides: comparison.sides.map(({ name, entries }) => ({ name, runs: entries.length })),
     excluded: comparison.excluded,
     doubts: doubtsIn(comparison),
-    pairs: comparison.pairs.map(({ base, other, forced, differences, rows }) => ({
+    pairs: comparison.pairs.map(({ base, other, forced, differences, rows }, index) => ({
       base: inShort(base),
       other: inShort(other),
       forced,
       differences,
-      rows,
+      rows: [...rows, ...(replaced[index] ?? [])],
     })),
   };
 }

@@ -34,7 +34,7 @@ test('a run on both worlds shows how it goes, and ends with how far they agree',
   expect(stdout).toMatch(
     busy
       ? /^agreement: no two runners have runs that count\nleft out raft on local, run 1: it is invalid: /m
-      : /^agreement .*p50 ms .*p99 ms .*commits\/s +verdict\n/m,
+      : /^agreement .*p50 ms .*p99 ms .*throughput +\/s +verdict\n/m,
   );
   if (!busy) expect(stdout).toMatch(/^raft: sim – local .* (agree|explained|differ)$/m);
 });

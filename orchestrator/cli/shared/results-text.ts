@@ -13,17 +13,19 @@ import { runTable, type RunTable } from '../../report/terminal/run-table.ts';
 import { terminalColumns, toStdout } from './terminal.ts';
 
 export class TablePrinter {
-  readonly #table: RunTable;
-  #hasHead = false;
+  readonly #plans: readonly Plan[];
+  #table: RunTable | null = null;
 
   constructor(plans: readonly Plan[]) {
-    this.#table = runTable(plans, terminalColumns());
+    this.#plans = plans;
   }
 
   print(summaries: readonly Summary[]): void {
     if (summaries.length === 0) return;
-    if (!this.#hasHead) toStdout(`${this.#table.head}\n`);
-    this.#hasHead = true;
+    if (this.#table === null) {
+      this.#table = runTable(this.#plans, summaries, terminalColumns());
+      toStdout(`${this.#table.head}\n`);
+    }
     toStdout(`${this.#table.rows(summaries)}\n`);
   }
 }

@@ -135,7 +135,9 @@ test('each protocol is compared with itself, with a verdict for each two worlds'
   const text = renderAgreement(summaries);
   expect(text).toContain('gap      raft: sim – local, commit.p50: nothing that was measured explains it');
   expect(text).toMatch(/stick: sim – local .* agree$/m);
-  expect(text).toContain('rule     agree is within p50 2 %, p99 5 %, commits/s 2 % and what shapers add');
+  expect(text).toContain(
+    'rule     agree is within commit p50 2 %, commit p99 5 %, throughput 2 % and what shapers add',
+  );
 });
 
 const verdictOf = (change: Change) => agreementsOf([run(), run(change)])[0]?.verdict;

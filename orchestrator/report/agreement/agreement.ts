@@ -3,6 +3,7 @@
 
 import { formatFigure, formatMs } from '../../format/figures.ts';
 import { figureOf, type Group, groupsOf, planOf, valueOf, worldOf } from '../../format/groups.ts';
+import { headingOf } from '../../format/latency-metrics.ts';
 import { plainTable } from '../../format/plain-table.ts';
 import type { Summary } from '../../kinds.ts';
 import { countedRuns, excludedRuns } from '../../studies/excluded-runs.ts';
@@ -108,10 +109,11 @@ function isGap({ reference, measured, ratio, allowed }: Compared): boolean {
   return Math.abs((measured.value ?? 0) - (reference.value ?? 0)) > allowed;
 }
 
-const WORDS: Readonly<Record<Compared['metric'], string>> = {
-  'commit.p50': 'p50 ms',
-  'commit.p99': 'p99 ms',
-  throughput: 'commits/s',
+/** The name of each metric with its unit, as it stands above the first two of its three columns. */
+const HEADS: Readonly<Record<Compared['metric'], readonly [string, string]>> = {
+  'commit.p50': ['commit', 'p50 ms'],
+  'commit.p99': ['commit', 'p99 ms'],
+  throughput: ['throughput', '/s'],
 };
 
 /** '354', '354' and '1.000': reference, measured, and their ratio. */
@@ -137,7 +139,7 @@ export function gapsOf(agreement: Agreement): readonly string[] {
 /** The tolerances that applied to these agreements. */
 export function rulesOf(agreements: readonly Agreement[]): string {
   const percent = (tolerance: Tolerance) =>
-    METRICS.map((metric) => `${WORDS[metric].replace(' ms', '')} ${tolerance[metric] * 100} %`).join(', ');
+    METRICS.map((metric) => `${headingOf(metric)} ${tolerance[metric] * 100} %`).join(', ');
   const virtual = agreements.some(({ reference, runner }) =>
     [reference, runner].some((world) => world.includes('virtual')),
   );
@@ -154,7 +156,7 @@ export function renderAgreement(summaries: readonly Summary[]): string {
     return leftOut.length === 0 ? '' : ['agreement: no two runners have runs that count', ...leftOut].join('\n');
   const head = [
     'agreement',
-    ...METRICS.flatMap((metric) => [`${WORDS[metric]}\nfirst`, '\nsecond', '\nratio']),
+    ...METRICS.flatMap((metric) => [`${HEADS[metric][0]}\nfirst`, `${HEADS[metric][1]}\nsecond`, '\nratio']),
     'verdict',
   ];
   const lines = plainTable(

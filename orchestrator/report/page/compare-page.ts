@@ -3,6 +3,7 @@
 
 import { toldOnce } from '../../format/doubts.ts';
 import { NOTHING } from '../../format/figures.ts';
+import { latencyMetricsOf } from '../../format/latency-metrics.ts';
 import { counted } from '../../format/text.ts';
 import { unitOf } from '../../metrics/names.ts';
 import {
@@ -10,6 +11,8 @@ import {
   type Compared,
   type Comparison,
   doubtsIn,
+  intervalOf,
+  intervalsInWords,
   medianOf,
   rangeOf,
   saysOf,
@@ -25,7 +28,6 @@ import { html, type Html, theirs } from '../html/html.ts';
 import { foldedLast, section, type Section } from '../html/section.ts';
 import { columnHead, scrollable } from '../html/table.ts';
 import type { RunRecord } from '../record/run-record.ts';
-import { latencyFiguresOf } from './latency-figures.ts';
 import { agreementSection } from './sections/agreement.ts';
 import { type CurveSection, curveSections } from './sections/curves.ts';
 
@@ -35,6 +37,8 @@ export type Recorded = { readonly subject: Subject; readonly records: readonly R
 const MOST_DISTRIBUTIONS = 16;
 /** Of more pairs, such as those of a sweep, only the ones that differ stand open. */
 const MOST_OPEN = 3;
+/** They repeat what the latency says, so the headline leaves them out. */
+const RATIOS = ['normal.ratio', 'optimum.ratio'];
 
 export function renderComparePage(comparison: Comparison, recorded: readonly Recorded[]): string {
   const { sides, excluded, pairs } = comparison;
@@ -70,7 +74,7 @@ function headline(pairs: readonly Compared[]): string {
   const clauses = pairs
     .flatMap((pair) =>
       pair.rows
-        .filter(({ call, figure }) => call === 'differs' && figure !== 'optimum.ratio')
+        .filter(({ call, figure }) => call === 'differs' && !RATIOS.includes(figure))
         .map((row) => ({ pair, row })),
     )
     .sort((a, b) => sizeOf(b.row) - sizeOf(a.row))
@@ -92,20 +96,28 @@ function pairSection(pair: Compared, { sides, pairs }: Comparison): Section | nu
   const names = sides.length > 1 ? ['before', 'after'] : [subjectName(base), subjectName(other)];
   const heads = [...names, 'change', 'p'].map((text) => columnHead(text, true));
   const title = titleOf(pair, sides);
-  const table = html`<table><thead><tr>${columnHead('figure', false)}${heads}${columnHead('says', false)}</tr></thead>
+  const intervals = intervalsInWords(rows);
+  const table = html`<table><thead><tr>${columnHead('metric', false)}${heads}${columnHead('says', false)}</tr></thead>
 <tbody>${rows.map(figureRow)}</tbody></table>`;
   return section(
     { title, folded: pairs.length > MOST_OPEN && !rows.some(({ call }) => call === 'differs') },
     html`${forced.length === 0 ? null : html`<p class="void">Not the same measurement: ${forced.join(', ')}.</p>`}
 ${differences.length === 0 ? null : html`<p>Differs: ${differences.join(', ')}.</p>`}
-${scrollable(title, table)}`,
+${scrollable(title, table)}
+${
+  intervals === null
+    ? null
+    : html`<p class="notes">Next to a median: the range of the runs. Next to a change: \
+the ${intervals}.</p>`
+}`,
   );
 }
 
 function figureRow(row: Row): Html {
   const { figure, base, other, p } = row;
   const [before, after] = [base, other].map((shown) => html`${medianOf(shown)} <small>${rangeOf(shown)}</small>`);
-  const cells = [before, after, changeOf(row), p === null ? NOTHING : p.toPrecision(2)].map(
+  const change = html`${changeOf(row)} <small>${intervalOf(row)}</small>`;
+  const cells = [before, after, change, p === null ? NOTHING : p.toPrecision(2)].map(
     (cell = '') => html`<td class="number">${cell}</td>`,
   );
   const name = html`<th>${figure} <small>${unitOf(figure) ?? ''}</small></th>`;
@@ -123,7 +135,7 @@ export function comparedCharts({ sides }: Comparison, recorded: readonly Recorde
 /** With the latency that the page of each run shows. */
 function curvesAlong(subjects: readonly Subject[]): readonly CurveSection[] {
   const summaries = subjects.flatMap(({ entries }) => entries.map(({ summary }) => summary));
-  return curveSections(subjects, latencyFiguresOf(summaries));
+  return curveSections(subjects, latencyMetricsOf(summaries));
 }
 
 function distributions(recorded: readonly Recorded[], sides: number): readonly Chart[] {

@@ -3,13 +3,13 @@
 
 import { medianFigure } from '../../format/figures.ts';
 import { groupsOf } from '../../format/groups.ts';
+import { latencyMetricsOf, outageMetricOf } from '../../format/latency-metrics.ts';
 import { isViolation } from '../../judge.ts';
 import type { Figure, Plan } from '../../kinds.ts';
 import { shownRuns } from '../../studies/excluded-runs.ts';
 import { nameOf } from '../charts/chart.ts';
 import type { Html } from '../html/html.ts';
 import type { RunRecord } from '../record/run-record.ts';
-import { latencyFiguresOf } from './latency-figures.ts';
 
 export type RunGroup = {
   readonly label: string;
@@ -46,9 +46,8 @@ export function runGroups(records: readonly RunRecord[]): readonly RunGroup[] {
 }
 
 function middleOf(runs: readonly RunRecord[]): RunRecord {
-  const by = runs.some(({ faults }) => faults.length > 0)
-    ? 'outage'
-    : latencyFiguresOf(runs.map(({ summary }) => summary)).p50;
+  const summaries = runs.map(({ summary }) => summary);
+  const by = runs.some(({ faults }) => faults.length > 0) ? outageMetricOf(summaries) : latencyMetricsOf(summaries).p50;
   const median = medianFigure(figuresOf(runs, by));
   const counted = countedOf(runs);
   return counted.find(({ summary }) => summary.metrics[by]?.value === median.value) ?? (counted[0] as RunRecord);

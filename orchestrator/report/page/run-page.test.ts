@@ -103,7 +103,7 @@ describe('the sentence on top', () => {
     ];
     const violated = renderPage([{ ...first, summary: { ...first.summary, verdicts, publishable: false } }]);
     expect(headlineOf(violated)).toBe('raft broke what it claims: durability.');
-    expect(textOf(violated)).toContain('figures void: a claim is violated');
+    expect(textOf(violated)).toContain('no results: a safety property is violated');
     expect(textOf(violated)).toContain('✕ violated (it claims durability)');
     expect(textOf(violated)).toContain('"slot": 4');
     expect(textOf(violated)).not.toContain('✓ ok');
@@ -112,10 +112,10 @@ describe('the sentence on top', () => {
 
 test('the first table has each figure with its unit, the steady state apart from the outage', () => {
   const row = textOf(/<tbody role="rowgroup">.*?<\/tr>/s.exec(page)?.[0] ?? '');
-  const p50 = records[0]?.summary.metrics['steady.p50']?.value ?? 0;
-  expect(row).toContain(`p50 ms ${p50.toFixed(0)}`);
+  const p50 = records[0]?.summary.metrics['normal.p50']?.value ?? 0;
+  expect(row).toContain(`normal p50 ms ${p50.toFixed(0)}`);
   expect(row).toMatch(
-    /p99 ms [\d,]+\*? optimum ms \d+ \/ optimum \d\.\d{3} commits \/s [\d.]+ of \d+ sent outage ms [\d,]+ errors \d/,
+    /normal optimum ms \d+ p50 \/ optimum \d\.\d\d answered \/s [\d.]+ (of \d+ offered )?downtime ms [\d,]+ errors \d/,
   );
 });
 
@@ -268,7 +268,7 @@ test('repetitions are one row with the range of their figures, and a line each i
   const document = renderPage(repeated);
   const body = /<table class="overview".*?<\/table>/s.exec(document)?.[0] ?? '';
   expect(body.match(/<tr role="row">/g)).toHaveLength(2);
-  expect(textOf(body)).toMatch(/3 runs p50 ms \d+ \d+ – \d+/);
+  expect(textOf(body)).toMatch(/3 runs normal p50 ms \d+ \d+ – \d+/);
   expect(document.match(/class="line c0" d="[^"]*1000L/g)).toHaveLength(3);
   // A void run does not count.
   const [first, ...others] = repeated as [RunRecord, ...RunRecord[]];

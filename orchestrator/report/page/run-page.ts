@@ -1,6 +1,7 @@
 // The report: a single HTML page for all runs of a command, which needs no other file. The same runs always give the
 // same bytes. First stands what every reader wants; what only some ask for is folded below it.
 
+import { latencyMetricsOf } from '../../format/latency-metrics.ts';
 import type { Summary } from '../../kinds.ts';
 import { axesOf } from '../../studies/compare/curves.ts';
 import { type Entry, type Subject, subjectsOf as subjectsOfSides } from '../../studies/compare/subjects.ts';
@@ -12,7 +13,6 @@ import { foldedLast, section, type Section } from '../html/section.ts';
 import { phasesSection } from '../phases.ts';
 import type { RunRecord } from '../record/run-record.ts';
 import { SPACE_TIME_STYLE } from '../space-time/page.ts';
-import { latencyFiguresOf } from './latency-figures.ts';
 import { runGroups } from './run-group.ts';
 import { agreementSection } from './sections/agreement.ts';
 import { curveSection, type CurveSection, curveSections } from './sections/curves.ts';
@@ -99,13 +99,13 @@ function subjectsOf(summaries: readonly Summary[]): readonly Subject[] {
 /** The curves of a single experiment. Runs that do not count are not part of one. */
 function curvesIn(summaries: readonly Summary[]): readonly CurveSection[] {
   return isOneExperiment(summaries)
-    ? curveSections(subjectsOf(countedRuns(summaries)), latencyFiguresOf(summaries))
+    ? curveSections(subjectsOf(countedRuns(summaries)), latencyMetricsOf(summaries))
     : [];
 }
 
 function sweepIn(summaries: readonly Summary[]): Sweep | null {
   const subjects = subjectsOf(countedRuns(summaries));
-  return isOneExperiment(summaries) ? sweepOf(subjects, axesOf(subjects), latencyFiguresOf(summaries)) : null;
+  return isOneExperiment(summaries) ? sweepOf(subjects, axesOf(subjects), latencyMetricsOf(summaries)) : null;
 }
 
 function isOneExperiment(summaries: readonly Summary[]): boolean {

@@ -4,6 +4,7 @@
 import { doubtsAbout, toldOnce } from '../../format/doubts.ts';
 import { formatMs, NOTHING } from '../../format/figures.ts';
 import { groupsOf, type Group, planOf } from '../../format/groups.ts';
+import { regionRowsOf } from '../../format/latency-metrics.ts';
 import { plainTable } from '../../format/plain-table.ts';
 import { wrapped } from '../../format/text.ts';
 import { isViolation } from '../../judge.ts';
@@ -49,15 +50,12 @@ export function renderPredictions(summaries: readonly Summary[]): string {
   return plainTable(head, ['left', 'right', 'right', 'right', 'left'], rows).join('\n');
 }
 
-/**
- * With several client regions the ratio in the table is not the quotient of two columns, so this line shows what it
- * consists of.
- */
+/** The p50 of the table is that of the middle client region; this line shows all of them, for one run. */
 function regionLines(group: Group): readonly string[] {
   const { runs } = group;
   const run = shownRuns(runs)[0] as Summary;
-  if (run.expected.length < 2 || isVoid(runs)) return [];
-  const rows = run.expected.map((row) => {
+  if (regionRowsOf(run).length < 2 || isVoid(runs)) return [];
+  const rows = regionRowsOf(run).map((row) => {
     const { measuredP50Ms, expectedP50Ms, samplingErrorMs } = row;
     const errorMs = samplingErrorMs ?? 0;
     const measured = measuredP50Ms === null ? NOTHING : formatMs(measuredP50Ms);
@@ -129,10 +127,9 @@ function baselineLines(groups: readonly Group[]): readonly string[] {
 function legend(groups: readonly Group[]): readonly string[] {
   const shown = groups.filter(({ runs }) => !isVoid(runs)).flatMap(({ runs }) => shownRuns(runs));
   const rough = unexpectedInWords(shown);
-  const withErrors = shown.some(
-    ({ expected }) =>
-      expected.length > 1 && expected.some(({ samplingErrorMs }) => (samplingErrorMs ?? 0) >= LEAST_ERROR_MS),
-  );
+  const withErrors = shown
+    .map(regionRowsOf)
+    .some((rows) => rows.length > 1 && rows.some(({ samplingErrorMs }) => (samplingErrorMs ?? 0) >= LEAST_ERROR_MS));
   return [
     ...(rough === null ? [] : [rough]),
     ...(withErrors ? ['±        one standard error of the median of so few samples'] : []),

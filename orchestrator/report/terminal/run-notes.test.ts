@@ -69,14 +69,34 @@ describe('what nobody may miss', () => {
   test('explains the marks that the table shows, and no others', () => {
     expect(notes([summary({}, {})])).toEqual(['']);
     const marked = { 'steady.p99': ms(5, { uncertain: true }), outage: ms(9, { bound: '>' }) };
-    const hidden = [summary({}, { 'optimum.ratio': ms(1, { uncertain: true }) })];
-    expect([notes(hidden, 100), notes(hidden, 60)]).toEqual([['*        rough: too few samples'], ['']]);
+    const hidden = [summary({}, { 'steady.p99': ms(1, { uncertain: true }) })];
+    expect([notes(hidden, 100), notes(hidden, 45)]).toEqual([['table    * few samples'], ['']]);
     expect(notes([summary({ schedule: [CRASH] }, marked)])).toMatchInlineSnapshot(`
       [
-        ">        at least so much: an answer or a commit never came",
-        "*        rough: too few samples",
+        "table    > lower bound: an answer or a commit never came; * few samples",
       ]
     `);
+  });
+
+  test('says first that many requests failed, and the root cause once for all repetitions', () => {
+    const reasons = [
+      { code: 'machine-busy', effect: 'invalid', text: 'n1 was late', data: {} },
+      { code: 'overload', effect: 'invalid', text: 'no free session', data: {} },
+    ] as const;
+    const runs = [1, 2, 3].map((repetition) =>
+      repetition === 3
+        ? summary({ repetition }, { samples: 100 })
+        : summary({ repetition }, { samples: 100, errors: 40 }, { reasons, invalid: ['no free session', 'n1 was late'] }),
+    );
+    expect(notes(runs, 120)).toEqual([
+      'errors   raft on sim, 2 of 3 runs: 40 % of the requests failed or timed out (80 of 200)',
+      'invalid  raft on sim, 2 of 3 runs: the machine was busy: n1 was late (1 more reason on the report page)',
+    ]);
+  });
+
+  test('flags a simulated run below its optimum', () => {
+    const reasons = [{ code: 'below-optimum', effect: 'warning', text: 'too quick', data: {} }] as const;
+    expect(notes([summary({}, {}, { reasons })])).toEqual(['warning  raft on sim: too quick']);
   });
 
   test('says a warning once that all protocols share', () => {

@@ -2,7 +2,9 @@
 // thresholds, warnings, nodes that take no part, and what the marks in the table mean.
 
 import { formatMs } from '../../format/figures.ts';
-import { groupsOf, type Group, planOf } from '../../format/groups.ts';
+import { groupsOf, type Group } from '../../format/groups.ts';
+import { NORMAL } from '../../format/latency-metrics.ts';
+import { failuresOf, invalidInWords, reasonsOf, rootCauseOf } from '../../format/reasons.ts';
 import { counted, wrapped } from '../../format/text.ts';
 import { isViolation } from '../../judge.ts';
 import type { Summary } from '../../kinds.ts';
@@ -14,6 +16,9 @@ export function renderNotes(summaries: readonly Summary[], width: number, explai
   const groups = groupsOf(summaries);
   const lines = [
     ...groups.flatMap(verdictLines),
+    ...groups.flatMap(failureLines),
+    ...groups.flatMap(invalidLines),
+    ...groups.flatMap(belowOptimumLines),
     ...groups.flatMap(measurementLines),
     ...warningLines(groups),
     ...machineLines(summaries),
@@ -45,7 +50,6 @@ function verdictLines(group: Group): readonly string[] {
 
 function measurementLines(group: Group): readonly string[] {
   return group.runs.flatMap((run) => [
-    ...invalidLine(group, run),
     ...(run.silentNodes ?? []).map(
       ({ node, sinceMs }) =>
         `silent   ${nameOf(group, run)}: ${node} has committed nothing since it started at ` +
@@ -55,12 +59,33 @@ function measurementLines(group: Group): readonly string[] {
   ]);
 }
 
-/** The first reason tells what is wrong; a busy machine can give dozens. */
-function invalidLine(group: Group, run: Summary): readonly string[] {
-  const [first, ...more] = run.invalid;
-  if (first === undefined) return [];
-  const others = more.length === 0 ? '' : ` (${counted(more.length, 'more reason')} on the report page)`;
-  return [`invalid  ${nameOf(group, run)}: ${first}${others}`];
+/** 'raft on sim', 'raft on sim, run 2' or 'raft on sim, 3 of 10 runs'. */
+function nameOfSome(group: Group, some: readonly Summary[]): string {
+  const [first] = some as readonly [Summary];
+  if (some.length === 1) return nameOf(group, first);
+  return `${group.label} on ${first.plan.runner}, ${some.length} of ${group.runs.length} runs`;
+}
+
+function failureLines(group: Group): readonly string[] {
+  const failing = group.runs.filter((run) => failuresOf([run]) !== null);
+  return failing.length === 0 ? [] : [`errors   ${nameOfSome(group, failing)}: ${failuresOf(failing)}`];
+}
+
+/** One line for each root cause: a busy machine can give dozens of reasons in every repetition. */
+function invalidLines(group: Group): readonly string[] {
+  const invalid = group.runs.filter((run) => rootCauseOf(run) !== null);
+  return [...Map.groupBy(invalid, (run) => rootCauseOf(run)?.code).values()].map((runs) => {
+    const [first] = runs as [Summary];
+    const more = first.invalid.length - 1;
+    const others = more === 0 ? '' : ` (${counted(more, 'more reason')} on the report page)`;
+    return `invalid  ${nameOfSome(group, runs)}: ${invalidInWords(first)}${others}`;
+  });
+}
+
+function belowOptimumLines(group: Group): readonly string[] {
+  const reasonOf = (run: Summary) => reasonsOf(run, 'warning').find(({ code }) => code === 'below-optimum');
+  const below = group.runs.filter((run) => reasonOf(run) !== undefined);
+  return below.slice(0, 1).map((run) => `warning  ${nameOfSome(group, below)}: ${reasonOf(run)?.text}`);
 }
 
 /** A warning that several protocols share is printed once. */
@@ -91,24 +116,23 @@ function machineLines(summaries: readonly Summary[]): readonly string[] {
   return [`machines ${places.join(', ')}; clocks agree within ${formatMs(boundMs)} ms${faults}`];
 }
 
+/** One line for everything that the table needs explained. */
 function legend(groups: readonly Group[], width: number): readonly string[] {
-  const names = shownFigures(groups.map(planOf), width);
+  const summaries = groups.flatMap(({ runs }) => runs);
+  const names = shownFigures(summaries, width);
   const shown = groups.filter(({ runs }) => !runs.some(({ verdicts }) => verdicts.some(isViolation)));
   const figures = shown.flatMap(({ runs }) =>
     shownRuns(runs).flatMap(({ metrics }) => names.flatMap((name) => metrics[name] ?? [])),
   );
-  return [
-    ...(figures.some(({ bound }) => bound === '>')
-      ? ['>        at least so much: an answer or a commit never came']
-      : []),
-    ...(figures.some(({ bound }) => bound === 'failed') ? ['failed   so many commands certainly did not happen'] : []),
-    ...(figures.some(({ uncertain, value }) => uncertain === true && value !== null)
-      ? ['*        rough: too few samples']
-      : []),
-    ...(groups.some((group) => shownRuns(group.runs).length > 1)
-      ? [`runs     the median of ${runsInWords(groups)}; below it the least and the most`]
-      : []),
-  ];
+  const isDisturbed = summaries.some(({ plan }) => plan.schedule.length > 0 || plan.linkSchedule !== undefined);
+  const parts = [
+    shown.some(({ runs }) => shownRuns(runs).length > 1) ? `medians of ${runsInWords(shown)}` : [],
+    isDisturbed && shown.length > 0 && names.includes(NORMAL.p50) ? 'normal: before any disruption' : [],
+    figures.some(({ bound }) => bound === '>') ? '> lower bound: an answer or a commit never came' : [],
+    figures.some(({ bound }) => bound === 'failed') ? 'failed: the percentile falls on a failed request' : [],
+    figures.some(({ uncertain, value }) => uncertain === true && value !== null) ? '* few samples' : [],
+  ].flat();
+  return parts.length === 0 ? [] : [`table    ${parts.join('; ')}`];
 }
 
 function runsInWords(groups: readonly Group[]): string {

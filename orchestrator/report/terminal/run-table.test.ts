@@ -1,7 +1,7 @@
 // Tests the printed table word for word, on terminals of several widths.
 
 import { describe, expect, test } from 'vitest';
-import { figureMs as ms, summaryWith as summary } from '../../../test/summary.ts';
+import { figureMs as ms, summaryWith } from '../../../test/summary.ts';
 import type { Plan, Summary } from '../../kinds.ts';
 import { renderTable, runTable } from './run-table.ts';
 
@@ -12,22 +12,24 @@ const CRASH: Plan['schedule'] = [
     action: { type: 'crash', node: 'n1', disk: 'keep' },
   },
 ];
+const NORMAL = { 'normal.p50': 91.2, 'normal.p99': 172.4, 'normal.optimum': 90.7, downtime: null };
+const summary: typeof summaryWith = (plan, figures, changes) => summaryWith(plan, { ...NORMAL, ...figures }, changes);
 const lines = (summaries: readonly Summary[], width = 80) => renderTable(summaries, width).split('\n');
 
 describe('the table', () => {
   const crashed = [
-    summary({ label: 'raft', schedule: CRASH }, { outage: 2559.2 }),
+    summary({ label: 'raft', schedule: CRASH }, { downtime: 2559.2 }),
     summary(
       { label: 'raft-no-prevote', runner: 'local', shaper: 'userspace', schedule: CRASH },
-      { 'steady.p50': 93.1, 'optimum.ratio': 1.0265, outage: ms(1840.4, { bound: '>' }), errors: 12 },
+      { 'normal.p50': 93.1, downtime: ms(1840.4, { bound: '>' }), errors: 12 },
     ),
     summary(
       { label: 'stick', schedule: CRASH },
-      { 'steady.p50': 754, 'steady.p99': ms(1310, { uncertain: true }), 'optimum.p50': null, 'optimum.ratio': null },
+      { 'normal.p50': 754, 'normal.p99': ms(1310, { uncertain: true }), 'normal.optimum': null },
     ),
   ];
 
-  test.each([120, 80, 60, 40])('at %d columns, with the verdict and no line longer than that', (width) => {
+  test.each([120, 80, 60, 42])('at %d columns, with the verdict and no line longer than that', (width) => {
     const printed = lines(crashed, width);
     expect(Math.max(...printed.map(({ length }) => length))).toBeLessThanOrEqual(width);
     expect(printed.join('\n')).toMatchSnapshot();
@@ -36,10 +38,10 @@ describe('the table', () => {
   test('leaves out the columns of faults where there are none', () => {
     expect(lines([summary({}, {})])).toMatchInlineSnapshot(`
       [
-        "                        commit  commit  optimum    p50 /  commits/s",
-        "protocol  on   safety   p50 ms  p99 ms   p50 ms  optimum    of sent  errors",
-        "───────────────────────────────────────────────────────────────────────────",
-        "raft      sim  ok         91.2     172     90.7    1.006    100/100       0",
+        "                        normal  normal      normal    p50 /  answered/",
+        "protocol  on   safety   p50 ms  p99 ms  optimum ms  optimum  offered/s  errors",
+        "──────────────────────────────────────────────────────────────────────────────",
+        "raft      sim  ok         91.2     172        90.7     1.01    100/100       0",
       ]
     `);
   });
@@ -59,33 +61,69 @@ describe('the table', () => {
       { check: 'prefix-agreement', claim: 'agreement', valid: false, because: 'n1 and n2 differ' },
     ] as const;
     expect(lines([summary({}, {}, { publishable: false, verdicts })])[3]).toBe(
-      'raft      sim  VIOLATED  figures void: agreement violated',
+      'raft      sim  VIOLATED  no results: agreement violated',
     );
   });
 
-  test('gives the median and the range of repeated runs', () => {
+  test('gives repeated runs one row with the median and the range, within 80 columns', () => {
     const runs = [91, 95, 90.5].map((p50, index) =>
-      summary({ repetition: index + 1, seed: `s${index}` }, { 'steady.p50': p50 }),
+      summary({ repetition: index + 1, schedule: CRASH }, { 'normal.p50': p50, downtime: 1200 * index }),
     );
-    expect(
-      lines(runs)
-        .slice(3)
-        .map((line) => line.slice(0, 30)),
-    ).toEqual(['raft      sim  ok         91.0', '  least                   90.5', '  most                    95.0']);
+    expect(lines(runs)).toMatchInlineSnapshot(`
+      [
+        "                        normal             normal  downtime",
+        "protocol  on   safety   p50 ms  range      p99 ms        ms  range      errors",
+        "──────────────────────────────────────────────────────────────────────────────",
+        "raft      sim  ok         91.0  90.5–95.0     172      1200  0–2400          0",
+      ]
+    `);
+  });
+
+  test('divides the two numbers that it shows, not the median of the ratios of the runs', () => {
+    const runs = [
+      [100, 100],
+      [150, 100],
+      [300, 300],
+    ].map(([p50 = 0, optimum = 0], index) =>
+      summary({ repetition: index + 1 }, { 'normal.p50': p50, 'normal.optimum': optimum }),
+    );
+    expect(lines(runs, 120)[3]).toMatch(/ 150 +100–300 +172 +100 +1\.50 /);
+    expect(lines([summary({}, { 'normal.p50': ms(5000, { bound: '>' }), 'normal.optimum': 100 })])[3]).toContain(
+      '> 50.00',
+    );
+  });
+
+  test('names the other metric where a run has no normal operation, or an earlier version stored it', () => {
+    const wordsOf = (run: Summary) => lines([run], 120).map((line) => line.trim().split(/ {2,}/));
+    const [above, , , row] = wordsOf(summary({}, { 'normal.p50': null, 'commit.p50': 83, 'commit.p99': 900 }));
+    expect([above, row?.slice(3, 5)]).toEqual([
+      ['commit', 'commit', 'answered/'],
+      ['83.0', '900'],
+    ]);
+    expect(wordsOf(summaryWith({ schedule: CRASH }, {}))[0]).toEqual([
+      'steady',
+      'steady',
+      'optimum',
+      'p50 /',
+      'answered/',
+      'outage',
+    ]);
+  });
+
+  test('marks a row in which many requests failed, however narrow the terminal', () => {
+    expect(lines([summary({}, { samples: 500, errors: 310 })], 40)).toContain('(62 % failed)');
   });
 
   test('leaves invalid and interrupted repetitions out, says how many, and shows all where none counts', () => {
     const run = (repetition: number, p50: number, changes: Partial<Summary>) =>
-      summary({ repetition, seed: `s${repetition}` }, { 'steady.p50': p50 }, changes);
+      summary({ repetition, seed: `s${repetition}` }, { 'normal.p50': p50 }, changes);
     const invalid = { invalid: ['the load generator was late'] };
     const rowsOf = (runs: readonly Summary[]) =>
       lines(runs)
         .slice(3)
-        .map((line) => line.slice(0, 34).trimEnd());
+        .map((line) => line.slice(0, 41).trimEnd());
     expect(rowsOf([run(1, 9000, invalid), run(2, 95, {}), run(3, 91, {}), run(4, 1, { partial: true })])).toEqual([
-      'raft      sim  ok         91.0',
-      '  least                   91.0',
-      '  most                    95.0',
+      'raft      sim  ok         91.0  91.0–95.0',
       '(2 left out)',
     ]);
     expect(rowsOf([run(1, 9000, invalid), run(2, 95, invalid)])).toContain('(invalid)');
@@ -97,7 +135,7 @@ describe('the table', () => {
 
   test('can be printed in parts, whose columns are the same', () => {
     const plans = crashed.map(({ plan }) => plan);
-    const table = runTable(plans, 80);
+    const table = runTable(plans, crashed, 80);
     expect([table.head, ...crashed.map((run) => table.rows([run]))].join('\n')).toBe(renderTable(crashed, 80));
   });
 });

@@ -1,11 +1,13 @@
-// The table of `lab run`, for terminals of any width: the least important columns give way, never the verdict. The
-// steady state before the first fault stands beside its optimum, and what the faults cost in columns of its own.
+// The table of `lab run`, for terminals of any width: the least important columns give way, never the verdict. Each
+// heading names the metric below it.
 //
-// Runs that differ only in their seed are repetitions. They share a row with the median and the range of their figures,
-// never an average. Runs that do not count are left out and named.
+// Runs that differ only in their seed are repetitions. They share a row with the medians of their metrics and the range
+// of the main ones, never an average. Runs that do not count are left out and named.
 
-import { extremesOf, formatFigure, formatMs, medianFigure } from '../../format/figures.ts';
-import { groupsOf, type Group, planOf } from '../../format/groups.ts';
+import { extremesOf, formatFigure, formatMs } from '../../format/figures.ts';
+import { figureOf, groupsOf, type Group, planOf } from '../../format/groups.ts';
+import { formatRatio, latencyMetricsOf, outageMetricOf } from '../../format/latency-metrics.ts';
+import { failedRequests } from '../../format/reasons.ts';
 import { shortened } from '../../format/text.ts';
 import { isViolation } from '../../judge.ts';
 import type { Figure, Plan, Summary } from '../../kinds.ts';
@@ -32,69 +34,89 @@ const safetyColumn: Column = {
   cell: safety,
 };
 
-function figureColumn(
-  head: Column['head'],
-  name: string,
-  expendable: number,
-  format: (value: number) => string = formatMs,
-): Column {
+const rate = (value: number): string => value.toFixed(value < 10 ? 1 : 0);
+const milliseconds = (value: number): string => (value === 0 ? '0' : formatMs(value));
+
+function medianOf(runs: readonly Summary[], name: string): Figure {
+  return figureOf({ label: '', runs }, name);
+}
+
+/** 'normal.p50' in ms is headed 'normal' above 'p50 ms'. */
+function figureColumn(name: string, unit: string, expendable: number, format = milliseconds): Column {
+  const [first = '', ...rest] = [...name.split('.'), unit].filter((word) => word !== '');
+  const head: Column['head'] = rest.length === 0 ? ['', first] : [first, rest.join(' ')];
   return {
     head,
     figure: name,
     width: Math.max(6, ...head.map(({ length }) => length)),
     align: 'right',
     expendable,
-    cell: (runs) => figureCell(runs, name, format),
+    cell: (runs) => formatFigure(medianOf(runs, name), format),
   };
 }
 
-function columnsFor(plans: readonly Plan[]): readonly Column[] {
-  const hasFaults = plans.some(({ schedule }) => schedule.length > 0);
-  const isSteady = hasFaults || plans.some(({ linkSchedule }) => linkSchedule !== undefined);
-  const when = isSteady ? 'steady' : 'commit';
+function rangeColumn(name: string, expendable: number, format = milliseconds): Column {
+  const cell = (runs: readonly Summary[]) => {
+    const extremes = runs.length > 1 ? extremesOf(runs.flatMap(({ metrics }) => metrics[name] ?? [])) : null;
+    const ends = extremes === null ? [] : [extremes.least, extremes.most];
+    return ends.map((end) => formatFigure({ ...end, uncertain: false }, format).replace(' ', '')).join('–');
+  };
+  return { head: ['', 'range'], width: 9, align: 'left', expendable, cell };
+}
+
+function optimumColumns(p50: string, optimum: string, expendable: number): readonly Column[] {
+  const cell = (runs: readonly Summary[]) => formatRatio(medianOf(runs, p50), medianOf(runs, optimum));
   return [
-    safetyColumn,
-    figureColumn([when, 'p50 ms'], 'steady.p50', 0),
-    ...(plans.some(({ readsDiffer }) => readsDiffer === true)
-      ? [figureColumn(['reads', 'p50 ms'], 'reads.p50', 0), figureColumn(['writes', 'p50 ms'], 'writes.p50', 0)]
-      : []),
-    figureColumn([when, 'p99 ms'], 'steady.p99', 3),
-    figureColumn(['optimum', 'p50 ms'], 'optimum.p50', 1),
-    figureColumn(['p50 /', 'optimum'], 'optimum.ratio', 5, (value) => value.toFixed(3)),
-    {
-      head: ['commits/s', 'of sent'],
-      width: 9,
-      align: 'right',
-      expendable: 4,
-      cell: (runs) =>
-        runs.every(({ plan }) => plan.load.ratePerSecond === null)
-          ? figureCell(runs, 'answered', rate)
-          : inPairs(figureCell(runs, 'answered', rate), figureCell(runs, 'offered', rate)),
-    },
-    ...(hasFaults ? [figureColumn(['outage', 'ms'], 'outage', 0)] : []),
-    figureColumn(['', 'errors'], 'errors', 2, String),
+    figureColumn(optimum, 'ms', expendable),
+    { head: ['p50 /', 'optimum'], width: 7, align: 'right', expendable: 7, cell },
   ];
 }
 
-const rate = (value: number): string => value.toFixed(value < 10 ? 1 : 0);
+const answeredOfOffered: Column = {
+  head: ['answered/', 'offered/s'],
+  width: 9,
+  align: 'right',
+  expendable: 6,
+  cell: (runs) =>
+    (runs.every(({ plan }) => plan.load.ratePerSecond === null) ? ['answered'] : ['answered', 'offered'])
+      .map((name) => formatFigure(medianOf(runs, name), rate))
+      .join('/'),
+};
 
-function inPairs(first: string, second: string): string {
-  const others = second.split('\n');
-  return first
-    .split('\n')
-    .map((line, index) => `${line}/${others[index] ?? ''}`)
-    .join('\n');
+/** first: the runs that have ended when the table begins. They decide which metrics it shows. */
+function columnsFor(plans: readonly Plan[], first: readonly Summary[]): readonly Column[] {
+  const hasFaults = plans.some(({ schedule }) => schedule.length > 0);
+  const isRepeated = plans.some(({ repetition }) => repetition > 1);
+  const isClosed = plans.every(({ load }) => load.ratePerSecond === null);
+  const { p50, p99, optimum } = latencyMetricsOf(first);
+  const withRange = (name: string, unit: string, expendable: number, format = milliseconds) => [
+    figureColumn(name, unit, expendable, format),
+    ...(isRepeated ? [rangeColumn(name, Math.max(1, expendable), format)] : []),
+  ];
+  return [
+    safetyColumn,
+    ...withRange(p50, 'ms', 0),
+    ...(plans.some(({ readsDiffer }) => readsDiffer === true)
+      ? [figureColumn('reads.p50', 'ms', 0), figureColumn('writes.p50', 'ms', 0)]
+      : []),
+    figureColumn(p99, 'ms', 4),
+    // Next to two ranges there is no room for both, and the sentences below the table name the optimum.
+    ...(optimum === null ? [] : optimumColumns(p50, optimum, isRepeated && hasFaults ? 5 : 2)),
+    ...(isClosed ? withRange('answered', '/s', 2, rate) : [answeredOfOffered]),
+    ...(hasFaults ? withRange(outageMetricOf(first), 'ms', 0) : []),
+    figureColumn('errors', '', 3, String),
+  ];
 }
 
-/** A table that can be printed in parts: its columns follow from the plans, before any run has ended. */
+/** A table that can be printed in parts: its columns follow from the plans and the first results. */
 export type RunTable = {
   readonly head: string;
   readonly rows: (summaries: readonly Summary[]) => string;
 };
 
 /** The columns that fit, and the widths of the two before them and of all together. */
-function fitted(plans: readonly Plan[], width: number) {
-  const columns = columnsFor(plans);
+function fitted(plans: readonly Plan[], first: readonly Summary[], width: number) {
+  const columns = columnsFor(plans, first);
   const where = Math.max(
     'on'.length,
     ...plans.map((plan) => Math.max(...placeOf(plan, plans).map((line) => line.length))),
@@ -105,21 +127,22 @@ function fitted(plans: readonly Plan[], width: number) {
     label + GAP + where + shown.reduce((sum, column) => sum + GAP + column.width, 0);
   let shown = columns;
   while (total(shown, wanted) > width) {
-    const first = Math.max(...shown.map(({ expendable }) => expendable));
-    if (first === 0) break;
-    shown = shown.filter(({ expendable }) => expendable !== first);
+    const next = Math.max(...shown.map(({ expendable }) => expendable));
+    if (next === 0) break;
+    shown = shown.filter(({ expendable }) => expendable !== next);
   }
   const label = Math.max(LABEL_CHARACTERS.least, Math.min(wanted, wanted - (total(shown, wanted) - width)));
   return { shown, label, where, total: total(shown, label) };
 }
 
 /** The figures whose marks the notes below the table explain. */
-export function shownFigures(plans: readonly Plan[], width: number): readonly string[] {
-  return fitted(plans, width).shown.flatMap(({ figure }) => figure ?? []);
+export function shownFigures(summaries: readonly Summary[], width: number): readonly string[] {
+  const plans = summaries.map(({ plan }) => plan);
+  return fitted(plans, summaries, width).shown.flatMap(({ figure }) => figure ?? []);
 }
 
-export function runTable(plans: readonly Plan[], width: number): RunTable {
-  const { shown, label, where, total } = fitted(plans, width);
+export function runTable(plans: readonly Plan[], first: readonly Summary[], width: number): RunTable {
+  const { shown, label, where, total } = fitted(plans, first, width);
   const layout = [{ width: label, align: 'left' as const }, { width: where, align: 'left' as const }, ...shown];
   const heads = [0, 1].map((line) =>
     inColumns(
@@ -140,6 +163,7 @@ export function runTable(plans: readonly Plan[], width: number): RunTable {
 export function renderTable(summaries: readonly Summary[], width: number): string {
   const table = runTable(
     summaries.map(({ plan }) => plan),
+    summaries,
     width,
   );
   return `${table.head}\n${table.rows(summaries)}`;
@@ -168,18 +192,16 @@ function cellsOf(group: Group, plans: readonly Plan[], columns: readonly Column[
   const { runs } = group;
   const shown = shownRuns(runs);
   const isVoid = runs.some(({ verdicts }) => verdicts.some(isViolation));
+  const failed = failedRequests(shown)?.data['percent'];
   const marks = [
+    failed === undefined ? [] : `${failed} % failed`,
     shown.length < runs.length ? `${runs.length - shown.length} left out` : [],
     shown.some(({ invalid }) => invalid.length > 0) ? 'invalid' : [],
     shown.some(({ partial }) => partial) ? 'partial' : [],
   ].flat();
-  const label = [
-    shortened(group.label, width),
-    ...(shown.length > 1 && !isVoid ? ['  least', '  most'] : []),
-    ...(marks.length > 0 ? [`(${marks.join(', ')})`] : []),
-  ].join('\n');
+  const label = [shortened(group.label, width), ...(marks.length > 0 ? [`(${marks.join(', ')})`] : [])].join('\n');
   const where = placeOf(planOf(group), plans).join('\n');
-  if (isVoid) return [label, where, 'VIOLATED', `figures void: ${violatedClaims(runs).join(', ')} violated`];
+  if (isVoid) return [label, where, 'VIOLATED', `no results: ${violatedClaims(runs).join(', ')} violated`];
   return [label, where, ...columns.map(({ cell }) => cell(shown))];
 }
 
@@ -191,15 +213,6 @@ function placeOf({ runner, shaper, time }: Plan, plans: readonly Plan[]): readon
     ...(same.some((plan) => plan.shaper !== shaper) ? [shaper] : []),
     ...(time === undefined ? [] : [`${time} time`]),
   ];
-}
-
-function figureCell(runs: readonly Summary[], name: string, format: (value: number) => string): string {
-  const figures = runs.map(({ metrics }) => metrics[name]).filter((figure): figure is Figure => figure !== undefined);
-  const median = formatFigure(medianFigure(figures), format);
-  const extremes = runs.length > 1 ? extremesOf(figures) : null;
-  return extremes === null
-    ? median
-    : [median, ...[extremes.least, extremes.most].map((figure) => formatFigure(figure, format))].join('\n');
 }
 
 function safety(runs: readonly Summary[]): string {

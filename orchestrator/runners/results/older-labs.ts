@@ -20,7 +20,7 @@ function hasSigns(recorded: Summary): boolean {
  * Leaves out what came with the codes. Before them, some reasons in virtual time blamed the machine: those texts count
  * as recorded where the events give as many reasons.
  */
-function withoutCodes({ reasons = [], ...made }: Summary, recorded: Summary): Summary {
+function withoutCodes({ reasons = [], normalExpected: _normal, ...made }: Summary, recorded: Summary): Summary {
   const { certificate } = made;
   const isReworded =
     made.plan.time === 'virtual' &&

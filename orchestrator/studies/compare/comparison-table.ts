@@ -23,7 +23,7 @@ export type Comparison = {
   readonly pairs: readonly Compared[];
 };
 
-const HEAD = ['figure', 'before', '', 'after', '', 'change', 'p', 'says'];
+const HEAD = ['metric', 'before', '', 'after', '', 'change', 'interval', 'p', 'says'];
 
 const number = (value: number) =>
   Number.isInteger(value) ? String(value) : Math.abs(value) < 1 ? value.toPrecision(3) : formatMs(value);
@@ -32,11 +32,28 @@ export function rangeOf(shown: Shown): string {
   return shown.runs < 2 ? '' : formatRange(shown, number);
 }
 
+function signedPercent(share: number): string {
+  const size = Math.abs(share * 100);
+  const sign = share > 0 ? '+' : share < 0 ? '−' : '';
+  return `${sign}${size >= 10 ? size.toFixed(0) : size < 0.005 ? '0.0' : size.toPrecision(2)}`;
+}
+
 export function changeOf({ change }: Row): string {
-  if (change === null) return NOTHING;
-  const size = Math.abs(change * 100);
-  const sign = change > 0 ? '+' : change < 0 ? '−' : '';
-  return `${sign}${size >= 10 ? size.toFixed(0) : size.toPrecision(2)} %`;
+  return change === null ? NOTHING : `${signedPercent(change)} %`;
+}
+
+export function intervalOf({ interval }: Row): string {
+  return interval === null ? '' : `${signedPercent(interval.low)} … ${signedPercent(interval.high)} %`;
+}
+
+/** Returns null where no row has an interval. */
+export function intervalsInWords(rows: readonly Row[]): string | null {
+  const levels = rows.flatMap(({ interval }) => interval?.confidence ?? []);
+  if (levels.length === 0) return null;
+  return (
+    `${Math.round(100 * Math.min(...levels))} % confidence interval of the change (Hodges–Lehmann), for each metric ` +
+    'by itself: it can exclude 0 where the corrected test sees no difference'
+  );
 }
 
 export function saysOf({ call, moved, worse }: Row): string {
@@ -58,7 +75,7 @@ export function titleOf({ base, other }: Compared, sides: readonly Side[]): stri
 function tableOf(rows: readonly Row[]): string {
   return plainTable(
     HEAD,
-    ['left', 'right', 'left', 'right', 'left', 'right', 'right', 'left'],
+    ['left', 'right', 'left', 'right', 'left', 'right', 'left', 'right', 'left'],
     rows.map((row) => {
       const unit = unitOf(row.figure) ?? '';
       return [
@@ -68,6 +85,7 @@ function tableOf(rows: readonly Row[]): string {
         medianOf(row.other),
         rangeOf(row.other),
         changeOf(row),
+        intervalOf(row),
         row.p === null ? NOTHING : row.p.toPrecision(2),
         saysOf(row),
       ];
@@ -89,6 +107,7 @@ export function renderComparison({ sides, excluded, pairs }: Comparison, width: 
   const rows = pairs.flatMap((pair) => pair.rows);
   const tested = rows.filter(({ call }) => call !== 'always the same').length;
   const needed = runsNeeded(tested);
+  const aboutIntervals = intervalsInWords(rows);
   const lines = [
     ...(sides.length > 1 ? [sides.map(({ name }, side) => `${sideLetter(side)}  ${name}`).join('\n')] : []),
     ...pairs.map((pair) =>
@@ -122,6 +141,7 @@ export function renderComparison({ sides, excluded, pairs }: Comparison, width: 
             ),
           ]
         : []),
+      ...(aboutIntervals === null ? [] : [wrapped(`interval ${aboutIntervals}`, width)]),
       ...(rows.some(({ base, other }) => base.runs > 1 || other.runs > 1)
         ? ['median of the runs, and behind it the least and the most']
         : []),

@@ -5,15 +5,15 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { REGISTRY, runPlan } from '../../../test/run-plan.ts';
 import { parseExperiment } from '../../experiment/experiment.ts';
 import { makePlans } from '../../experiment/plan.ts';
+import { STEADY } from '../../format/latency-metrics.ts';
 import type { Figure, Plan, Summary } from '../../kinds.ts';
-import { STEADY } from '../../report/page/latency-figures.ts';
 import { curveSections } from '../../report/page/sections/curves.ts';
 import { NODE_BYTES } from '../../runners/bytes.ts';
 import { createSimulator } from '../../simulate.ts';
 import { exclusionOf } from '../excluded-runs.ts';
 import { renderComparison, saysOf } from './comparison-table.ts';
 import { axesOf, curvesOf, LOADS, trajectoriesOf } from './curves.ts';
-import { rowsOf, runsNeeded } from './rank-rows.ts';
+import { replacedMetrics, rowsOf, runsNeeded } from './rank-rows.ts';
 import { differencesOf, type Entry, nameOf, obstaclesOf, pairsOf, type Side, subjectsOf } from './subjects.ts';
 
 const NODE = 'v24.0.0';
@@ -279,17 +279,19 @@ test('any field with numbers is swept along, whatever it is written in, and othe
     ],
   ]);
   expect(curveSections(subjects, STEADY).map(({ charts }) => charts[0]?.frame.data.file)).toEqual([
-    'commit.p50-by-disk.fsync.csv',
-    'commit.p50-by-nodes.csv',
+    'steady.p50-by-disk.fsync.csv',
+    'steady.p50-by-nodes.csv',
   ]);
 });
 
 test('with faults the latency before the first of them is compared too, under the name that lab run gives it', () => {
-  const figures = { 'steady.p50': 10, 'steady.p99': 20 };
+  const figures = { 'normal.p50': 10, 'normal.p99': 20, 'steady.p50': 1, 'steady.p99': 2 };
   const schedule = [{}] as unknown as Plan['schedule'];
   const names = (plan: Partial<Plan>) =>
     rowsOf([pairOf([entry({ figures })], [entry({ plan, figures })])])[0]?.map(({ figure: name }) => name);
-  expect(names({ schedule })?.slice(0, 3)).toEqual(['steady.p50', 'steady.p99', 'commit.p50']);
+  expect(names({ schedule })?.slice(0, 3)).toEqual(['normal.p50', 'normal.p99', 'commit.p50']);
+  const pair = pairOf([entry({ figures })], [entry({ plan: { schedule }, figures })]);
+  expect(rowsOf([pair], replacedMetrics)[0]?.map(({ figure: name }) => name)).toContain('steady.p50');
   expect(names({})?.[0]).toBe('commit.p50');
 });
 
@@ -343,16 +345,16 @@ test(
       load: { ...base.plan.load, ratePerSecond, clients: [{ region: 'a', count }] },
     });
     expect(drawn(load(10), load(20))).toEqual([
-      'commit.p50-by-load.csv',
-      'commit.p50-by-throughput.csv',
-      'commit.p99-by-load.csv',
-      'commit.p99-by-throughput.csv',
+      'steady.p50-by-load.csv',
+      'steady.p50-by-throughput.csv',
+      'steady.p99-by-load.csv',
+      'steady.p99-by-throughput.csv',
       'throughput-by-load.csv',
     ]);
     expect(drawn(load(null, 1), load(null, 5))).toContain('throughput-by-connections.csv');
     expect(drawn({}, { links: {} })).toEqual([
-      'commit.p50-by-delay.csv',
-      'commit.p99-by-delay.csv',
+      'steady.p50-by-delay.csv',
+      'steady.p99-by-delay.csv',
       'throughput-by-delay.csv',
     ]);
     expect(drawn({})).toEqual([]);
@@ -379,4 +381,17 @@ test('a comparison in words names its sides, what was left out, what was forced 
   ])
     expect(text).toContain(part);
   expect(text).toMatch(/commit\.p50 ms +1 +1 … 2 +3 +3 … 4 +\+200 % +– +too few runs/);
+});
+
+test('a change has its interval from three runs on, and the text says how sure it is', () => {
+  const textOf = (before: readonly number[], after: readonly number[]) => {
+    const [base, other] = [before, after].map((values) =>
+      values.map((value) => entry({ figures: { 'commit.p50': value } })),
+    );
+    const pair = pairOf(base ?? [], other ?? []);
+    const pairs = [{ ...pair, forced: [], differences: [], rows: rowsOf([pair])[0] ?? [] }];
+    return renderComparison({ sides: [side('one', pair.base.entries)], excluded: [], pairs }, 100);
+  };
+  expect(textOf([100, 110, 120], [132, 165, 180])).toMatch(/\+50 % +\+10 … \+80 %[^]*interval 90 % confidence/);
+  expect(textOf([100, 110], [132, 165])).not.toContain('confidence');
 });

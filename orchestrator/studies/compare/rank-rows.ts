@@ -3,28 +3,23 @@
 // tested together; otherwise one of so many would differ by chance.
 
 import { extremesOf, medianFigure } from '../../format/figures.ts';
-import type { Figure } from '../../kinds.ts';
+import { NORMAL, outageMetricOf, STEADY } from '../../format/latency-metrics.ts';
+import type { Figure, Summary } from '../../kinds.ts';
 import { type Worse, worseSide } from '../gate/figures.ts';
-import { corrected, leastP, MOST_RUNS, rankTest } from '../statistics/mann-whitney.ts';
+import {
+  corrected,
+  leastP,
+  MOST_RUNS,
+  rankTest,
+  type RatioInterval,
+  ratioInterval,
+} from '../statistics/mann-whitney.ts';
 import type { Pair, Subject } from './subjects.ts';
 
 /** Significance level: at most one in twenty comparisons without any difference reports one. */
 export const LEVEL = 0.05;
 
-/** What `lab run` and its page show as the latency, where faults or changing links make it another figure. */
-const STEADY = ['steady.p50', 'steady.p99'] as const;
-const COMPARED = [
-  'commit.p50',
-  'commit.p99',
-  'throughput',
-  'outage',
-  'errors',
-  'optimum.ratio',
-  'messagesPerCommit',
-  'bytesPerCommit',
-  'fsyncsPerCommit',
-  'cpuSecondsPer1000Commits',
-] as const;
+const COSTS = ['messagesPerCommit', 'bytesPerCommit', 'fsyncsPerCommit', 'cpuSecondsPer1000Commits'];
 
 export type Shown = { readonly median: Figure; readonly least: Figure; readonly most: Figure; readonly runs: number };
 /**
@@ -37,6 +32,8 @@ export type Row = {
   readonly base: Shown;
   readonly other: Shown;
   readonly change: number | null;
+  /** Of the change, also as shares; not corrected for the other rows. null: too few runs, or some have a 0 or a bound. */
+  readonly interval: RatioInterval | null;
   readonly moved: Worse | null;
   readonly p: number | null;
   readonly call: 'differs' | 'no difference seen' | 'too few runs' | 'always the same';
@@ -63,18 +60,40 @@ function rankedValues({ entries }: Subject, name: string): readonly number[] {
   });
 }
 
-function comparedIn(subjects: readonly Subject[]): readonly string[] {
-  const isDisturbed = subjects.some(({ entries }) =>
-    entries.some(({ summary: { plan } }) => plan.schedule.length > 0 || plan.linkSchedule !== undefined),
-  );
-  return isDisturbed ? [...STEADY, ...COMPARED] : COMPARED;
+type MetricsOf = (summaries: readonly Summary[]) => readonly string[];
+
+const isDisturbed = ({ plan }: Summary) => plan.schedule.length > 0 || plan.linkSchedule !== undefined;
+
+/** They begin with the latency that `lab run` shows, where that is another number than commit.p50 and commit.p99. */
+function shownMetrics(summaries: readonly Summary[]): readonly string[] {
+  const hasNormal = summaries.every(({ metrics }) => NORMAL.p50 in metrics);
+  const { p50, p99 } = hasNormal ? NORMAL : STEADY;
+  const ofRegions = summaries.some(({ regions }) => regions.length > 1) ? [p50] : [];
+  return [
+    ...(summaries.some(isDisturbed) ? [p50, p99] : ofRegions),
+    'commit.p50',
+    'commit.p99',
+    'throughput',
+    outageMetricOf(summaries),
+    'errors',
+    hasNormal ? 'normal.ratio' : 'optimum.ratio',
+    ...COSTS,
+  ];
+}
+
+/** Those that corrected metrics have replaced in the table. Programs still find their rows in --json. */
+export function replacedMetrics(summaries: readonly Summary[]): readonly string[] {
+  const shown = shownMetrics(summaries);
+  const earlier = [...(summaries.some(isDisturbed) ? [STEADY.p50, STEADY.p99] : []), 'outage', 'optimum.ratio'];
+  return earlier.filter((name) => !shown.includes(name));
 }
 
 type Untested = Omit<Row, 'p' | 'call'> & { readonly chance: number | null };
 
 /** The figures that both subjects have. chance: the p value of the figure by itself. */
-function untestedOf({ base, other }: Pair): readonly Untested[] {
-  return comparedIn([base, other]).flatMap((figure): readonly Untested[] => {
+function untestedOf({ base, other }: Pair, metricsOf: MetricsOf): readonly Untested[] {
+  const summaries = [...base.entries, ...other.entries].map(({ summary }) => summary);
+  return metricsOf(summaries).flatMap((figure): readonly Untested[] => {
     const [left, right] = [shownOf(base, figure), shownOf(other, figure)];
     if (left === null || right === null) return [];
     const [before, now] = [left.median.value, right.median.value];
@@ -82,18 +101,27 @@ function untestedOf({ base, other }: Pair): readonly Untested[] {
       left.median.bound === '=' && right.median.bound === '=' && before !== null && now !== null && before !== 0;
     const values = [rankedValues(base, figure), rankedValues(other, figure)] as const;
     const varies = new Set(values.flat()).size > 1;
+    const change = usable ? now / before - 1 : null;
+    const isExact = summaries.every(({ metrics }) => metrics[figure]?.bound === '=');
     return [
       {
         figure,
         base: left,
         other: right,
-        change: usable ? now / before - 1 : null,
+        change,
+        interval: change !== null && varies && isExact ? intervalAround(change, ...values) : null,
         moved: movedOf(...values),
         chance: varies ? rankTest(...values) : null,
-        worse: worseSide(figure),
+        worse: figure === 'downtime' ? 'higher' : worseSide(figure),
       },
     ];
   });
+}
+
+/** Widened where needed, since the change is that of the medians. */
+function intervalAround(change: number, before: readonly number[], now: readonly number[]): RatioInterval | null {
+  const ratio = ratioInterval(before, now);
+  return ratio && { ...ratio, low: Math.min(change, ratio.low - 1), high: Math.max(change, ratio.high - 1) };
 }
 
 /** Counts the pairs of runs in which one is above the other, as the rank test does. */
@@ -105,8 +133,8 @@ function movedOf(before: readonly number[], now: readonly number[]): Worse | nul
 }
 
 /** The rows of each pair of a comparison. */
-export function rowsOf(pairs: readonly Pair[]): readonly (readonly Row[])[] {
-  const untested = pairs.map(untestedOf);
+export function rowsOf(pairs: readonly Pair[], metricsOf: MetricsOf = shownMetrics): readonly (readonly Row[])[] {
+  const untested = pairs.map((pair) => untestedOf(pair, metricsOf));
   const chances = untested.flat().flatMap(({ chance }) => chance ?? []);
   const values = corrected(chances).values();
   return untested.map((rows) =>

@@ -1,6 +1,7 @@
 // Sweeps as curves, for the pages of a run and of a comparison: latency against throughput, and figures along every
 // swept field.
 
+import { headingOf, type LatencyMetrics, outageMetricOf } from '../../../format/latency-metrics.ts';
 import { unitOf } from '../../../metrics/names.ts';
 import { type Axis, axesOf, curvesOf, LOADS, trajectoriesOf } from '../../../studies/compare/curves.ts';
 import type { Subject } from '../../../studies/compare/subjects.ts';
@@ -8,26 +9,21 @@ import type { Chart } from '../../charts/chart.ts';
 import { curveChart } from '../../charts/curve-chart.ts';
 import { html } from '../../html/html.ts';
 import { section, type Section } from '../../html/section.ts';
-import type { LatencyFigures } from '../latency-figures.ts';
 
 /** The charts along one axis, the most important ones first, and the section that shows them. */
 export type CurveSection = { readonly axis: Axis; readonly charts: readonly Chart[]; readonly section: Section | null };
-
-/** file: begins the names of the data and the pictures. */
-type Drawn = { readonly figure: string; readonly title: string; readonly file: string };
 
 const ABOUT =
   'A point is the median of the runs at one value; the bar reaches from the least to the most. Where too many ' +
   'commands were never answered, there is no point.';
 
 /** Empty where nothing was swept. */
-export function curveSections(subjects: readonly Subject[], latency: LatencyFigures): readonly CurveSection[] {
-  const p50: Drawn = { figure: latency.p50, title: 'Median latency', file: 'commit.p50' };
-  const p99: Drawn = { figure: latency.p99, title: 'Latency, 99th percentile', file: 'commit.p99' };
-  const throughput: Drawn = { figure: 'throughput', title: 'Commits', file: 'throughput' };
-  const outage: Drawn = { figure: 'outage', title: 'Outage', file: 'outage' };
+export function curveSections(subjects: readonly Subject[], latency: LatencyMetrics): readonly CurveSection[] {
+  const { p50, p99 } = latency;
+  const throughput = 'throughput';
+  const outage = outageMetricOf(subjects.flatMap(({ entries }) => entries.map(({ summary }) => summary)));
   return axesOf(subjects).flatMap((axis) => {
-    const along = (each: Drawn) => alongAxis(subjects, axis, each);
+    const along = (each: string) => alongAxis(subjects, axis, each);
     const charts = LOADS.includes(axis)
       ? [
           along(outage),
@@ -43,21 +39,21 @@ export function curveSections(subjects: readonly Subject[], latency: LatencyFigu
   });
 }
 
-function alongAxis(subjects: readonly Subject[], axis: Axis, { figure, title, file }: Drawn): Chart | null {
+function alongAxis(subjects: readonly Subject[], axis: Axis, figure: string): Chart | null {
   return curveChart(
     curvesOf(subjects, axis, figure),
     axis,
-    { title, unit: unitOf(figure) ?? '' },
-    `${file}-by-${axis.name}.csv`,
+    { title: headingOf(figure), unit: unitOf(figure) ?? '' },
+    `${figure}-by-${axis.name}.csv`,
   );
 }
 
-function byThroughput(subjects: readonly Subject[], axis: Axis, { figure, title, file }: Drawn): Chart | null {
+function byThroughput(subjects: readonly Subject[], axis: Axis, figure: string): Chart | null {
   return curveChart(
     trajectoriesOf(subjects, axis, 'throughput', figure),
-    { title: 'commands answered', unit: '/s', linear: true },
-    { title: `${title} by throughput`, unit: unitOf(figure) ?? '' },
-    `${file}-by-throughput.csv`,
+    { title: 'throughput', unit: '/s', linear: true },
+    { title: `${headingOf(figure)} by throughput`, unit: unitOf(figure) ?? '' },
+    `${figure}-by-throughput.csv`,
   );
 }
 

@@ -2,6 +2,7 @@
 // figures, the environment, and the plan. Predictions are among them, but whoever made some asks for them first.
 
 import { formatFigure, formatMs, medianFigure, NOTHING } from '../../../format/figures.ts';
+import { regionRowsOf } from '../../../format/latency-metrics.ts';
 import type { Outage } from '../../../kinds.ts';
 import { METRICS } from '../../../metrics/names.ts';
 import { nameOf } from '../../charts/chart.ts';
@@ -66,7 +67,7 @@ export function outageTable(groups: readonly RunGroup[]): Html | null {
 
 export function optimumTable(groups: readonly RunGroup[]): Html | null {
   const rows = groups.flatMap((group) =>
-    group.shown.summary.expected.map((row) => [
+    regionRowsOf(group.shown.summary).map((row) => [
       runNameOf(group, group.shown),
       rowName(row),
       row.entry === '*' ? 'all in turn' : row.entry,
@@ -91,7 +92,7 @@ export function optimumTable(groups: readonly RunGroup[]): Html | null {
       words('leader'),
       number('optimum p50 (ms)'),
       number('measured p50 (ms)'),
-      number('ratio'),
+      number('measured / optimum'),
       number('standard error (ms)'),
       number('samples'),
     ],

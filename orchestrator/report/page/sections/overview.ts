@@ -3,13 +3,20 @@
 
 import { extremesOf, formatFigure, formatMs, medianFigure } from '../../../format/figures.ts';
 import { groupsOf } from '../../../format/groups.ts';
-import type { Figure } from '../../../kinds.ts';
+import {
+  ALL_REQUESTS,
+  formatRatio,
+  headingOf,
+  latencyMetricsOf,
+  NORMAL,
+  outageMetricOf,
+} from '../../../format/latency-metrics.ts';
+import type { Figure, Summary } from '../../../kinds.ts';
 import { nameOf } from '../../charts/chart.ts';
 import { grouped } from '../../charts/scale.ts';
 import { html, type Html } from '../../html/html.ts';
 import type { RunRecord } from '../../record/run-record.ts';
 import { changesOfLeader, leaderSentences, readsApart } from '../../run-facts.ts';
-import { latencyFiguresOf, STEADY } from '../latency-figures.ts';
 import { countedOf, figuresOf, type RunGroup, type VerdictWord, verdictOf } from '../run-group.ts';
 
 const SIGNS: { readonly [word in VerdictWord]: string } = {
@@ -22,44 +29,44 @@ const SIGNS: { readonly [word in VerdictWord]: string } = {
   partial: '…',
 };
 type Column = {
-  readonly head: string;
-  /** Stands above the figure on a narrow screen. */
-  readonly short: string;
-  readonly unit: string;
+  /** The heading names it. */
   readonly metric: string;
+  readonly unit: string;
+  /** Set for the column that divides the median of `metric` by the median of this one. */
+  readonly over?: string;
   readonly format?: (value: number) => string;
   /** What stands below the figure, of the runs that count. */
   readonly below?: (runs: readonly RunRecord[]) => string | null;
 };
 
-/** The steady state stands beside its optimum, and what the faults cost apart from it. */
+/** Normal operation stands next to its optimum, and what the faults cost apart from it. */
 function columnsOf(groups: readonly RunGroup[]): readonly Column[] {
-  const summaries = groups.flatMap(({ runs }) => runs.map(({ summary }) => summary));
-  const latency = latencyFiguresOf(summaries);
+  const summaries = summariesOf(groups);
+  const { p50, p99, optimum } = latencyMetricsOf(summaries);
   const hasFaults = summaries.some(({ outages }) => outages.length > 0);
-  const when = !hasFaults ? '' : latency === STEADY ? 'steady ' : 'all ';
   const isKnown = summaries.every(({ metrics }) => 'answered' in metrics);
+  const outage = (value: number) => (value === 0 ? '0' : formatMs(value));
   return [
-    { head: `${when}p50`, short: 'p50', unit: 'ms', metric: latency.p50, below: readsAndWrites },
-    { head: `${when}p99`, short: 'p99', unit: 'ms', metric: latency.p99 },
-    { head: 'optimum p50', short: 'optimum', unit: 'ms', metric: 'optimum.p50' },
-    {
-      head: 'p50 / optimum',
-      short: '/ optimum',
-      unit: '',
-      metric: 'optimum.ratio',
-      format: (value) => value.toFixed(3),
-    },
-    {
-      head: 'commits',
-      short: 'commits',
-      unit: '/s',
-      metric: isKnown ? 'answered' : 'throughput',
-      below: isKnown ? ofOffered : () => null,
-    },
-    ...(hasFaults ? [{ head: 'outage', short: 'outage', unit: 'ms', metric: 'outage' }] : []),
-    { head: 'errors', short: 'errors', unit: '', metric: 'errors', format: String },
+    { metric: p50, unit: 'ms', below: readsAndWrites },
+    { metric: p99, unit: 'ms' },
+    ...(optimum === null
+      ? []
+      : [
+          { metric: optimum, unit: 'ms' },
+          { metric: p50, unit: '', over: optimum },
+        ]),
+    isKnown ? { metric: 'answered', unit: '/s', below: ofOffered } : { metric: 'throughput', unit: '/s' },
+    ...(hasFaults ? [{ metric: outageMetricOf(summaries), unit: 'ms', format: outage }] : []),
+    { metric: 'errors', unit: '', format: String },
   ];
+}
+
+function summariesOf(groups: readonly RunGroup[]): readonly Summary[] {
+  return groups.flatMap(({ runs }) => runs.map(({ summary }) => summary));
+}
+
+function headOf({ metric, over }: Column): string {
+  return over === undefined ? headingOf(metric) : 'p50 / optimum';
 }
 
 function medianOf(runs: readonly RunRecord[], metric: string): number | null {
@@ -74,7 +81,7 @@ function readsAndWrites(runs: readonly RunRecord[]): string | null {
 /** Says how many were sent where not all of them were answered. */
 function ofOffered(runs: readonly RunRecord[]): string | null {
   const [answered, offered] = [medianOf(runs, 'answered') ?? 0, medianOf(runs, 'offered') ?? 0];
-  return formatMs(answered) === formatMs(offered) ? null : `of ${formatMs(offered)} sent`;
+  return formatMs(answered) === formatMs(offered) ? null : `of ${formatMs(offered)} offered`;
 }
 
 function badge(group: RunGroup): Html {
@@ -87,10 +94,11 @@ export function overview(groups: readonly RunGroup[]): Html {
   const heads = [
     ...['protocol', 'verdict', 'runs on'].map((head) => html`<th role="columnheader" scope="col">${head}</th>`),
     ...columns.map(
-      ({ head, unit }) => html`<th role="columnheader" scope="col" class="number">${head} <small>${unit}</small></th>`,
+      (column) => html`<th role="columnheader" scope="col" class="number">${headOf(column)} \
+<small>${column.unit}</small></th>`,
     ),
   ];
-  const caption = html`<caption class="unseen">Figures of each protocol and runner</caption>`;
+  const caption = html`<caption class="unseen">Metrics of each protocol and runner</caption>`;
   return html`<table class="overview" role="table">${caption}
 <thead role="rowgroup"><tr role="row">${heads}</tr></thead>
 <tbody role="rowgroup">${groups.map((group) => row(group, columns))}</tbody></table>
@@ -106,7 +114,7 @@ function row(group: RunGroup, columns: readonly Column[]): Html {
   const repetitions = `${runs.length} runs${leftOut > 0 ? `, ${leftOut} left out` : ''}`;
   const figures =
     verdictOf(group) === 'violated'
-      ? html`<td role="cell" class="void" colspan="${columns.length}">figures void: a claim is violated</td>`
+      ? html`<td role="cell" class="void" colspan="${columns.length}">no results: a safety property is violated</td>`
       : html`${columns.map((column) => cell(group, column))}`;
   const name = html`<th role="rowheader" scope="row">${nameOf({ name: label, hue })}</th>`;
   return html`<tr role="row">${name}<td role="cell" class="verdict">${badge(group)}</td>
@@ -114,13 +122,18 @@ function row(group: RunGroup, columns: readonly Column[]): Html {
 ${figures}</tr>`;
 }
 
-function cell({ runs }: RunGroup, { short, unit, metric, format = formatMs, below = () => null }: Column): Html {
+function cell({ runs }: RunGroup, column: Column): Html {
+  const { unit, metric, over, format = formatMs, below = () => null } = column;
   const figures = figuresOf(runs, metric);
+  const name = html`<span class="short">${headOf(column)} <small>${unit}</small></span>`;
+  if (over !== undefined) {
+    const ratio = formatRatio(medianFigure(figures), medianFigure(figuresOf(runs, over)));
+    return html`<td role="cell" class="number">${name}<b>${ratio}</b></td>`;
+  }
   const extremes = figures.length > 1 ? extremesOf(figures) : null;
   const textOf = (figure: Figure) => formatFigure(figure, format);
   const range =
     extremes === null ? null : html`<small>${grouped(`${textOf(extremes.least)} – ${textOf(extremes.most)}`)}</small>`;
-  const name = html`<span class="short">${short} <small>${unit}</small></span>`;
   const median = html`<b>${grouped(textOf(medianFigure(figures)))}</b>`;
   const beside = below(runs);
   const note = beside === null ? null : html`<small>${grouped(beside)}</small>`;
@@ -130,18 +143,27 @@ function cell({ runs }: RunGroup, { short, unit, metric, format = formatMs, belo
 function legend(groups: readonly RunGroup[], columns: readonly Column[]): Html | null {
   const figures = groups.flatMap(({ runs }) => columns.flatMap(({ metric }) => figuresOf(runs, metric)));
   const has = (wanted: (figure: Figure) => boolean) => figures.some(wanted);
-  const hasFaults = columns.some(({ metric }) => metric === 'outage');
+  const summaries = summariesOf(groups);
+  const latency = latencyMetricsOf(summaries);
+  const hasFaults = summaries.some(({ outages }) => outages.length > 0);
   const notes = [
-    figures.some(({ value }) => value !== null)
-      ? 'Optimum: the lowest median that the protocol can reach on this network with this leader.'
+    !hasFaults
+      ? []
+      : latency === ALL_REQUESTS
+        ? 'Latency is of all requests: the faults left no time of normal operation.'
+        : `Latency is of the requests before the first ${latency === NORMAL ? 'harmful ' : ''}fault.`,
+    latency !== ALL_REQUESTS && summaries.some(({ regions }) => regions.length > 1)
+      ? 'p50 is the median of the middle client region.'
       : [],
-    hasFaults && columns[0]?.metric === STEADY.p50 ? 'p50 and p99 are of the commands before the first fault.' : [],
+    latency.optimum !== null && figures.some(({ value }) => value !== null)
+      ? 'Optimum: the lowest p50 that the protocol can reach with this leader on this network, without loss.'
+      : [],
     has(({ bound }) => bound === '>')
       ? '> a lower bound: it falls on a command whose outcome is unknown, or on an outage that did not end.'
       : [],
     has(({ bound }) => bound === 'failed') ? 'failed: it falls on a command that certainly did not happen.' : [],
-    has(({ uncertain, value }) => uncertain === true && value !== null) ? '* too few samples for a firm figure.' : [],
-    groups.some(({ runs }) => runs.length > 1) ? 'Of repeated runs: the median, below it the least and the most.' : [],
+    has(({ uncertain, value }) => uncertain === true && value !== null) ? '* few samples.' : [],
+    groups.some(({ runs }) => runs.length > 1) ? 'Of repeated runs: the median, below it the range.' : [],
   ].flat();
   return notes.length === 0 ? null : html`<p class="notes">${notes.join(' ')}</p>`;
 }

@@ -17,7 +17,7 @@ const textOf = (html: string) =>
     .trim();
 
 function sentence(curves: { readonly [name: string]: readonly (readonly [x: number, y: number])[] }): string {
-  const p50 = { name: 'commit.p50', title: 'Median latency', short: 'p50' };
+  const p50 = { name: 'commit.p50', title: 'Median latency' };
   return textOf(
     sweepSentence({
       axis: LOADS[0] as Sweep['axis'],

@@ -2,6 +2,7 @@
 // each value and a column for each protocol.
 
 import { formatFigure, formatMs, medianFigure, NOTHING } from '../../../format/figures.ts';
+import { headingOf, type LatencyMetrics, outageMetricOf } from '../../../format/latency-metrics.ts';
 import { isViolation } from '../../../judge.ts';
 import type { Summary } from '../../../kinds.ts';
 import { type Axis, type Curve, type CurvePoint, curvesOf, familiesOf } from '../../../studies/compare/curves.ts';
@@ -11,7 +12,6 @@ import { nameOf } from '../../charts/chart.ts';
 import { formatNumber, grouped } from '../../charts/scale.ts';
 import { html, type Html } from '../../html/html.ts';
 import { number, table, words } from '../../html/table.ts';
-import type { LatencyFigures } from '../latency-figures.ts';
 
 export type Sweep = {
   readonly axis: Axis;
@@ -19,19 +19,20 @@ export type Sweep = {
   /** The figure that the sweep is about, and the one that stands beside it. Both are in ms. */
   readonly figures: readonly [main: SweptFigure, beside: SweptFigure];
 };
-type SweptFigure = { readonly name: string; readonly title: string; readonly short: string };
+type SweptFigure = { readonly name: string; readonly title: string };
 
 const MOST_NAMED = 4;
 /** Changes up to this share are not called a rise or a fall. */
 const STEADY = 0.1;
 
 /** axes: those of the subjects. Returns null where nothing was swept that has numbers. */
-export function sweepOf(subjects: readonly Subject[], axes: readonly Axis[], latency: LatencyFigures): Sweep | null {
-  const hasOutages = subjects.some(({ entries }) => entries.some(({ summary }) => summary.outages.length > 0));
-  const p50 = { name: latency.p50, title: 'Median latency', short: 'p50' };
-  const figures: Sweep['figures'] = hasOutages
-    ? [{ name: 'outage', title: 'Outage', short: 'outage' }, p50]
-    : [p50, { name: latency.p99, title: 'Latency, 99th percentile', short: 'p99' }];
+export function sweepOf(subjects: readonly Subject[], axes: readonly Axis[], latency: LatencyMetrics): Sweep | null {
+  const summaries = subjects.flatMap(({ entries }) => entries.map(({ summary }) => summary));
+  const outage = outageMetricOf(summaries);
+  const p50 = { name: latency.p50, title: 'Median latency' };
+  const figures: Sweep['figures'] = summaries.some(({ outages }) => outages.length > 0)
+    ? [{ name: outage, title: outage === 'outage' ? 'Outage' : 'Downtime' }, p50]
+    : [p50, { name: latency.p99, title: 'Latency, 99th percentile' }];
   for (const axis of axes) {
     const curves = curvesOf(subjects, axis, figures[0].name);
     if (curves.length > 0) return { axis, curves, figures };
@@ -88,14 +89,14 @@ export function sweepTable(subjects: readonly Subject[], { axis, curves, figures
       inUnit(value, axis.unit),
       ...families.map(({ of, places }) => cell(of[places.indexOf(value)], figures)),
     ]);
-  const [{ short }, beside] = figures;
+  const [main, beside] = figures.map(({ name }) => headingOf(name));
   const heads = families.map(({ name }, index) => number(nameOf({ name, hue: hueOf(name, index) })));
-  const caption = `${short} in ms, beside it ${beside.short}, by ${axis.noun}`;
+  const caption = `${main} in ms, next to it ${beside}, by ${axis.noun}`;
   return html`${table(caption, [words(axis.noun), ...heads], rows)}
 <p class="notes">${caption}. ${LEGEND}</p>`;
 }
 
-const LEGEND = '* too few samples for a firm figure.';
+const LEGEND = '* few samples.';
 
 const placeOn = (axis: Axis) => (subject: Subject) => {
   const plan = subject.entries[0]?.summary.plan;
