@@ -188,8 +188,9 @@ export interface Subject<Options> {
    */
   claims?(options: Options): readonly Claim[];
   /**
-   * By default false: it goes on as long as a majority is up. True: it may stand still while any node is down,
-   * as two-phase commit does, and goes on once all are back.
+   * False: it goes on as long as a majority is up, also while one link is down. True: it may stand still while any node
+   * is down, as two-phase commit does, and goes on once all are back. Absent: like false, except that a stall behind a
+   * failed link is only a finding of `lab conform`.
    */
   readonly blocking?: boolean;
   /**

@@ -6,12 +6,13 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { AnyProtocol, Command, Env, Json, Machine, NodeId } from '../node/contract.ts';
 import { PROTOCOLS } from '../node/protocols.ts';
+import { paxos } from '../node/protocols/paxos.ts';
 import { raft } from '../node/protocols/raft.ts';
 import { stick } from '../node/protocols/stick.ts';
 import { toy } from '../node/protocols/toy.ts';
 import { PROTOCOL_NAMES } from '../node/registry.ts';
 import { scenesOf, TROUBLED } from '../orchestrator/verification/conformance/scenes.ts';
-import { findings, violations } from '../orchestrator/verification/conformance/trial.ts';
+import { findings, violations, withOptions } from '../orchestrator/verification/conformance/trial.ts';
 import { crashes } from '../orchestrator/verification/conformance/trouble.ts';
 import { conformance } from './conformance.ts';
 import { sampleOf } from './sample.ts';
@@ -79,6 +80,15 @@ test('reads that are answered outside the log need no commit, and other commands
   expect((await scene?.run(readingOutsideLog(toy, true), '1', runTrial))?.problems).toEqual([
     expect.stringMatching(/^a node committed \d+ of 1\d\d commands$/),
   ]);
+});
+
+test('a stall behind a failed link fails a protocol that claims progress, and is a finding otherwise', async () => {
+  const needsAll = withOptions(paxos, { q1: 1, q2: 5 });
+  const { blocking: _, ...silent } = needsAll;
+  const scene = scenesOf(silent).find(({ title }) => title.includes('one link'));
+  const stall: unknown = expect.arrayContaining([expect.stringContaining('were not answered')]);
+  expect(await scene?.run(silent, '1', runTrial)).toEqual({ problems: [], found: stall });
+  expect(await scene?.run(needsAll, '1', runTrial)).toEqual({ problems: stall, found: [] });
 });
 
 describe('a broken toy is caught:', () => {

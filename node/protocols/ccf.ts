@@ -20,5 +20,6 @@ export const ccf = protocol<Json, never, Options>({
   restartable: false,
   reconfigurable: true,
   transfersLeadership: true,
+  blocking: false,
   immutableMessages: true,
 });

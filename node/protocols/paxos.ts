@@ -24,5 +24,6 @@ export const paxos = protocol<Json, Entry, Options>({
   reconfigurable: true,
   survivesLostDisk,
   longestPeriodMs: ({ timeoutMs }) => (timeoutMs === 'auto' ? 300 : timeoutMs[1]),
+  blocking: false,
   immutableMessages: true,
 });

@@ -24,5 +24,6 @@ export const raft = protocol<Json, DiskEntry, Options>({
   reconfigurable: true,
   learners: true,
   transfersLeadership: true,
+  blocking: false,
   immutableMessages: true,
 });

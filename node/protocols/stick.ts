@@ -37,5 +37,6 @@ export const stick = protocol<Json, Consensus | DiskEntry, Options>({
   resolve,
   expected,
   advice,
+  blocking: false,
   immutableMessages: true,
 });

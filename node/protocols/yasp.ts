@@ -24,5 +24,6 @@ export const yasp = protocol<Json, Entry, Options>({
   survivesLostDisk: ({ variant }) => variant === 'safe',
   expected,
   advice: () => [{ options: { interval: 0 }, because: 'a leader that stays until it fails' }],
+  blocking: false,
   immutableMessages: true,
 });

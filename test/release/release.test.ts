@@ -1,7 +1,17 @@
-// What people stored with release 0.1.0 and wrote for it works: samples of each, made by that release (README.md).
+// What people stored with earlier versions and wrote for them works: samples of each, made by them (README.md).
 
 import { execFileSync } from 'node:child_process';
-import { cpSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Command } from 'commander';
@@ -10,6 +20,7 @@ import type { Json } from '../../node/contract.ts';
 import { nextConfig } from '../../node/host/compose-config.ts';
 import { BUILTINS } from '../../orchestrator/builtins.ts';
 import { readEntry } from '../../orchestrator/cli/hunt/corpus.ts';
+import type { SceneRow } from '../../orchestrator/cli/json-documents.ts';
 import { createProgram } from '../../orchestrator/cli/program.ts';
 import { parseExperiment } from '../../orchestrator/experiment/experiment.ts';
 import { makePlans } from '../../orchestrator/experiment/plan.ts';
@@ -25,16 +36,21 @@ const jsonOf = (file: string) => JSON.parse(readFileSync(join(folder, file), 'ut
 
 beforeAll(() => {
   execFileSync('tar', ['-xzf', ARCHIVE, '-C', folder]);
+  mkdirSync(join(folder, 'cf668f3'));
+  execFileSync('tar', ['-xzf', join(import.meta.dirname, 'stored-cf668f3.tar.gz'), '-C', join(folder, 'cf668f3')]);
   symlinkSync(join(ROOT, 'node_modules'), join(folder, 'plugins/node_modules'));
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-test('results: every figure and verdict is made again from their events, and is the same', async () => {
-  const results = readdirSync(join(folder, 'results')).map((name) => join('results', name));
+test.each([
+  ['results', 7],
+  ['cf668f3/results', 6],
+])('%s: every metric and verdict is made again from their events, and is the same', async (stored, folders) => {
+  const results = readdirSync(join(folder, stored)).map((name) => join(stored, name));
   expect(results).toHaveLength(2);
   const { code, stdout, stderr } = await labIn(folder, ['verify', ...results, '--json']);
   expect([code, stderr]).toEqual([0, '']);
-  expect((JSON.parse(stdout) as { readonly folders: readonly unknown[] }).folders).toHaveLength(7);
+  expect((JSON.parse(stdout) as { readonly folders: readonly unknown[] }).folders).toHaveLength(folders);
   const reported = await labIn(folder, ['report', ...results]);
   expect([reported.code, reported.stderr]).toEqual([0, '']);
 });
@@ -77,6 +93,17 @@ test('plug-ins of each kind run in an experiment', async () => {
   expect(code, stderr).toBe(0);
   const { summaries } = JSON.parse(stdout) as { readonly summaries: readonly Summary[] };
   expect(summaries[0]?.verdicts.find(({ check }) => check === 'answers')?.because).toMatch(/^\d\d+ answers$/);
+});
+
+test('a plug-in that conformed still does: a newer requirement that it has not claimed is a finding', async () => {
+  cpSync(join(import.meta.dirname, 'chain-plugin.ts'), join(folder, 'plugins/chain.ts'));
+  const argv = ['conform', 'chain', '--plugin', './chain.ts', '--seed', '1', '--json'];
+  const { code, stdout, stderr } = await labIn(join(folder, 'plugins'), argv);
+  expect(code, stderr).toBe(0);
+  const { rows } = JSON.parse(stdout) as { readonly rows: readonly SceneRow[] };
+  expect(rows.filter(({ found }) => found.length > 0).map(({ scene }) => scene)).toEqual([
+    expect.stringContaining('one link'),
+  ]);
 });
 
 type Words = {
@@ -159,17 +186,20 @@ describe('--json', () => {
 const STORED = { k0: 'v10', k1: 'v11', k2: 'v12', k3: 'v8', k4: 'v9' };
 
 /** STICK counts its rounds by the wall clock. */
-const LATER = { epochMs: 1_800_000_000_000 };
+const LATER = { epochMs: 1_900_000_000_000 };
 
-describe('the logs of nodes', () => {
+describe.each([
+  ['logs', STORED],
+  ['cf668f3/logs', { ...STORED, f0: 'w285'.padEnd(60, '.') }],
+])('the nodes in %s', (logs, stored) => {
   const clusters: Processes[] = [];
   afterAll(() => Promise.all(clusters.map((cluster) => cluster.close())));
 
   test.each(['raft', 'paxos', 'stick', 'yasp'])('a cluster of %s goes on with what it had stored', async (protocol) => {
-    const cluster = new Processes({ folder: join(folder, 'logs', protocol), protocol, count: 3, change: LATER });
+    const cluster = new Processes({ folder: join(folder, logs, protocol), protocol, count: 3, change: LATER });
     clusters.push(cluster);
     await cluster.startAll();
-    for (const [index, [key, value]] of Object.entries(STORED).entries()) {
+    for (const [index, [key, value]] of Object.entries(stored).entries()) {
       const reply = await cluster.submitUntilOk(cluster.ids, { id: `later:${index + 1}`, op: { type: 'get', key } });
       expect([key, reply.value]).toEqual([key, value]);
     }

@@ -1,6 +1,9 @@
 // What every protocol must do, derived from its own flags. It has to keep its claims under every fault here; violations
 // of what it does not claim are only reported. The scenes name no protocol. test/conformance.ts turns them into tests,
 // and `lab conform` into a report.
+//
+// A plug-in that conformed once has to keep conforming. So a new requirement binds only protocols that claim it with a
+// flag; for the others, missing it is a finding.
 
 import type { AnyProtocol, Json, NodeId } from '../../../node/contract.ts';
 import { leads } from '../../../node/leads.ts';
@@ -246,18 +249,18 @@ const oneCutLink: ConformanceScene = {
       },
     );
     const changes = leaders.length - 1;
-    return claimsKept(
-      outcome,
-      claimsAgreement(outcome)
-        ? [
-            ...allAnswered(outcome, cutMs),
-            ...broken([
-              !keepsLeader || changes <= 1,
-              `the leader changed ${changes} times: nodes that hear it still elect the one that does not`,
-            ]),
-          ]
-        : [],
-    );
+    const stalls = [
+      ...allAnswered(outcome, cutMs),
+      ...broken([
+        !keepsLeader || changes <= 1,
+        `the leader changed ${changes} times: nodes that hear it still elect the one that does not`,
+      ]),
+    ];
+    const { problems, found } = claimsKept(outcome);
+    if (!claimsAgreement(outcome)) return { problems, found };
+    if (protocol.blocking === false) return { problems: [...problems, ...stalls], found };
+    const hint = 'blocking: false claims progress here, and blocking: true skips this test';
+    return { problems, found: [...found, ...stalls.map((stall) => `${stall} (${hint})`)] };
   },
 };
 
