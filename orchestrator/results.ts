@@ -32,6 +32,7 @@ export type ReasonCode =
   | 'phase-lock'
   | 'below-optimum'
   | 'requests-failed'
+  | 'limit'
   | 'other';
 
 /** Something that a reader of the metrics has to know about a run. */

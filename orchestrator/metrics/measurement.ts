@@ -20,6 +20,7 @@ import { Costs } from './costs.ts';
 import { expectedOutageFigure, LeaderCrashes } from './elections/leader-crashes.ts';
 import { Flushes } from './flushes.ts';
 import { Leaders } from './leaders.ts';
+import { Limits } from './limits.ts';
 import { LinkChanges } from './link-changes.ts';
 import { Machines } from './machines.ts';
 import { METRICS } from './names.ts';
@@ -51,6 +52,7 @@ export class Measurement {
   readonly #silentNodes: SilentNodes;
   readonly #linkChanges: LinkChanges;
   readonly #flushes: Flushes;
+  readonly #limits: Limits;
   readonly #certificate: NetworkCertificate;
   readonly #machines: Machines;
   #clockErrorMs: number | null = null;
@@ -67,6 +69,7 @@ export class Measurement {
     this.#commits = new Commits(plan, swap);
     this.#costs = new Costs(plan);
     this.#flushes = new Flushes(plan);
+    this.#limits = new Limits(plan);
     this.#certificate = new NetworkCertificate(plan);
     this.#machines = new Machines(plan);
     this.#audit = new Audit(plan);
@@ -82,9 +85,10 @@ export class Measurement {
       case 'sent':
       case 'received':
       case 'arrived':
-      case 'trace':
       case 'rejected':
         return;
+      case 'trace':
+        return this.#limits.observe(event);
       case 'action':
         this.#silentNodes.observe(event);
         return this.#crashes.observe(event);
@@ -287,6 +291,7 @@ export class Measurement {
       ...lateLinks(certificate),
       ...audit.filter(isSign),
       ...(locked === null ? [] : [locked]),
+      ...this.#limits.reasons(),
     ];
   }
 }
