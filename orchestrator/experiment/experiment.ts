@@ -14,7 +14,7 @@ import { checkClockKeys } from './clocks.ts';
 import { membersByRtt } from './conditions.ts';
 import { applyOverrides, ExperimentDocument, fail, failWith, pathOf } from './document.ts';
 import type { Path } from './document.ts';
-import { thresholdOf } from './figure-values.ts';
+import { type LabelledThreshold, thresholdsOf } from './figure-values.ts';
 import { NO_FILES } from './files.ts';
 import type { ReadFile } from './files.ts';
 import { withPhases } from './phases.ts';
@@ -52,7 +52,7 @@ export type Settings = Omit<
   readonly protocols: readonly Choice[];
   readonly load: LoadShape & { readonly params: Json };
   readonly faults: readonly FaultChoice[];
-  readonly thresholds: Plan['thresholds'];
+  readonly thresholds: readonly LabelledThreshold[];
   readonly predictions: readonly Prediction[];
 };
 
@@ -274,7 +274,9 @@ function settingsOf(document: ExperimentDocument, sources: Sources): Settings {
     plots: plots === undefined ? undefined : plotsOf(document, plots, shape),
     load: loadOf(document, load, registry),
     faults: faults.map((fault, index) => faultOf(document, fault, index, registry)),
-    thresholds: Object.entries(expect).map(([metric, value]) => thresholdOf(document, metric, value)),
+    thresholds: thresholdsOf(document, expect, [
+      ...new Set([...choices.map(({ label }) => label), ...registry.protocols.map(({ name }) => name)]),
+    ]),
     predictions: predictionsOf(
       document,
       predicted,

@@ -1,5 +1,6 @@
 // Reads the values that an experiment gives for figures, as thresholds and as predictions.
 
+import { isFields } from '../../node/kit/shape.ts';
 import { didYouMean } from '../format/suggest.ts';
 import type { Figure, Plan } from '../kinds.ts';
 import { METRICS, unitOf } from '../metrics/names.ts';
@@ -25,9 +26,38 @@ export function readFigure(unit: Figure['unit'], text: string): Quantity<number>
     : { problem: `${shown(text)} is not a number`, remedy: 'this figure has no unit: write a number alone' };
 }
 
-/** An entry of `expect`: `commit.p99: below 500ms`, or `leaderChanges: below 2 or none`. */
-export function thresholdOf(document: ExperimentDocument, metric: string, value: unknown): Threshold {
-  const path = ['expect', metric];
+/** A threshold with a label holds for that protocol alone. */
+export type LabelledThreshold = Threshold & { readonly label?: string };
+
+/** Reads `expect`. A key is a metric, or one of `labels` with metrics below it. */
+export function thresholdsOf(
+  document: ExperimentDocument,
+  expect: { readonly [key: string]: unknown },
+  labels: readonly string[],
+): readonly LabelledThreshold[] {
+  return Object.entries(expect).flatMap(([key, value]): readonly LabelledThreshold[] => {
+    const path = ['expect', key];
+    if (!isFields(value) || (!labels.includes(key) && unitOf(key) !== undefined))
+      return [thresholdOf(document, path, key, value)];
+    if (!labels.includes(key))
+      fail(document, path, `no protocol has the label ${shown(key)}`, didYouMean(key, labels), true);
+    return Object.entries(value).map(([metric, own]) => ({
+      ...thresholdOf(document, [...path, metric], metric, own),
+      label: key,
+    }));
+  });
+}
+
+/** A protocol's own thresholds replace the common ones on the same metric. */
+export function thresholdsFor(all: readonly LabelledThreshold[], label: string): readonly Threshold[] {
+  const own = all.flatMap(({ label: of, ...threshold }) => (of === label ? [threshold] : []));
+  const isCommon = (each: LabelledThreshold) =>
+    each.label === undefined && !own.some(({ metric }) => metric === each.metric);
+  return [...all.filter(isCommon), ...own];
+}
+
+/** `commit.p99: below 500ms`, or `leaderChanges: below 2 or none`. */
+function thresholdOf(document: ExperimentDocument, path: Path, metric: string, value: unknown): Threshold {
   checkFigure(document, path, metric);
   const parts = typeof value === 'string' ? /^(below|above)\s+(\S.*?)(\s+or none)?$/.exec(value.trim()) : null;
   if (parts === null)

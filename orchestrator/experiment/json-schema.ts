@@ -150,7 +150,9 @@ const KEYS: { readonly [path: string]: string } = {
   'run.repeat': 'repetitions, each with a seed of its own; or by runner, such as { sim: 10 }, and the others run once',
   'run.seed': 'fixes all randomness',
   faults: 'what breaks, and when: { at: 20s, crash: leader, for: 5s }',
-  expect: 'thresholds by figure: { commit.p99: below 5s }; a missed one ends with exit code 2',
+  expect:
+    'thresholds by metric, for all protocols or under a label: { errors: below 1, mine: { commit.p99: below 5s } }; ' +
+    'a missed one ends with exit code 2',
   predicted:
     'what is expected of figures, shown beside what is measured: { of: label, when: { path: value of the sweep ' +
     '}, throughput: 22/s }; violated.CLAIM: share of the repetitions. It changes no exit code',
@@ -380,15 +382,11 @@ export function experimentJsonSchema(registry: Registry): JsonSchema {
   set('leader', { default: null, anyOf: [{ enum: [ELECTED, null] }, { type: 'string' }] });
   set('load', loadOf(registry));
   set('faults', { type: 'array', items: faultsOf(registry) });
+  const threshold = { type: 'string', pattern: '^(below|above) \\S' };
   set('expect', {
     type: 'object',
-    additionalProperties: false,
-    properties: Object.fromEntries(
-      METRICS.map(({ name, meaning }) => [
-        name,
-        { type: 'string', pattern: '^(below|above) \\S', description: meaning },
-      ]),
-    ),
+    additionalProperties: { type: 'object', additionalProperties: threshold, description: 'thresholds of one label' },
+    properties: Object.fromEntries(METRICS.map(({ name, meaning }) => [name, { ...threshold, description: meaning }])),
   });
   set('predicted', { type: 'array', maxItems: 1000, items: predictionSchema() });
   const network = propertiesOf(properties['network'] ?? {});

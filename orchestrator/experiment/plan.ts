@@ -21,6 +21,7 @@ import { environmentOf } from './environment.ts';
 import type { Environment } from './environment.ts';
 import type { Choice, Experiment, Settings, Variant } from './experiment.ts';
 import { scheduleOf } from './fault-schedule.ts';
+import { thresholdsFor } from './figure-values.ts';
 import { drawLeader, ELECTED } from './first-leader.ts';
 import { machinesOf, onMachines } from './machines.ts';
 import { parityOf } from './parity.ts';
@@ -267,7 +268,7 @@ function planOf(
     detail:
       load.ratePerSecond !== null && load.ratePerSecond * peak <= DETAILED_RATE_PER_SECOND ? 'messages' : 'sampled',
     schedule,
-    thresholds: settings.thresholds,
+    thresholds: thresholdsFor(settings.thresholds, choice.label),
     ...predictionsFor(settings.predictions, choice.label),
     ...(unapplied.length === 0 ? {} : { unapplied }),
     warnings: [
