@@ -42,6 +42,8 @@ export type WorldSpec = {
    */
   readonly turnMs?: number;
   readonly cpu?: CpuCosts | undefined;
+  /** false: as in earlier versions, only its client repeats a forwarded command. */
+  readonly resendsForwards?: boolean | undefined;
   /** A node answers 'unknown' to a command that has waited for this long. */
   readonly requestTimeoutMs: number;
   readonly detail: Detail;
@@ -89,6 +91,7 @@ export class World {
           fsyncMs,
           turnMs,
           cpu: spec.cpu,
+          resendsForwards: spec.resendsForwards,
           requestTimeoutMs,
           detail,
           bytes,

@@ -25,8 +25,16 @@ import {
   hashOf,
   type Measured,
   type Measurement,
+  MODEL,
   parseBaseline,
 } from '../../studies/gate/baseline.ts';
+import {
+  isEarlier,
+  plansAsBefore,
+  remarksOnEarlier,
+  withLabChangesExcused,
+  withPresentHeader,
+} from '../../studies/gate/earlier-labs.ts';
 import type { Value } from '../../studies/gate/figures.ts';
 import { describe, renderVerdict } from '../../studies/gate/verdict-report.ts';
 import { judgeSubjects, type Verdict } from '../../studies/gate/verdict.ts';
@@ -56,6 +64,8 @@ type Job = {
   /** As in the baseline that is compared with, or that is written. */
   readonly leader: Baseline['leader'];
   readonly plans: readonly Plan[];
+  /** The plans have the defaults of the earlier version that measured the baseline. */
+  readonly asBefore: boolean;
 };
 type Done = {
   readonly job: Job;
@@ -85,11 +95,18 @@ export async function runGate(given: GateFlags, stop: Stop): Promise<number> {
     printProblems(violated, invalid, flags.json);
     return violated.length > 0 ? EXIT.claimViolated : EXIT.missed;
   }
-  const subjects = measured.flatMap(({ job, measurement }) => subjectsOf(job.baseline, measurement));
-  const verdict = judgeSubjects(subjects, Math.max(...measured.map(({ measurement }) => measurement.seeds.length)));
+  const subjects = measured.flatMap(({ job: { baseline, plans, asBefore }, measurement }) =>
+    subjectsOf(asBefore && baseline !== null ? withPresentHeader(baseline, plans) : baseline, measurement),
+  );
+  const earlier = jobs.flatMap(({ baseline, plans, asBefore }) =>
+    asBefore && baseline !== null ? [{ baseline, plans, registry: plugins.registry }] : [],
+  );
+  const seeds = Math.max(...measured.map(({ measurement }) => measurement.seeds.length));
+  const verdict = withLabChangesExcused(judgeSubjects(subjects, seeds), earlier);
   const remarks = [
     ...measured.flatMap(({ job, measurement }) => remarksOn(job.baseline, measurement)),
     ...orphansIn(flags.baselines, jobs),
+    ...remarksOnEarlier(earlier, updateCommand(flags)),
   ];
   if (flags.update) return update(measured, verdict, flags);
   printVerdict(verdict, remarks, measured, flags);
@@ -130,7 +147,12 @@ function readJobs(flags: Settings, registry: Registry): readonly Job[] {
       throw new LabError('bad-result', `${path} has no baseline ${file}`, `make one with ${updateCommand(flags)}`);
     const leader = baseline === null || flags.update ? 'drawn' : baseline.leader;
     const request: Pick<PlanRequest, 'leader'> = leader === undefined ? { leader: ELECTED } : {};
-    return { experiment, file, baseline, leader, plans: plansOf(experiment, flags, baseline, file, request) };
+    const asBefore = !flags.update && isEarlier(baseline);
+    const plans = (asBefore ? plansAsBefore : makePlans)(experiment, {
+      ...requestOf(flags, baseline, file),
+      ...request,
+    });
+    return { experiment, file, baseline, leader, plans, asBefore };
   });
   jobs.forEach(({ experiment }, index) => {
     const first = jobs.findIndex((job) => job.experiment.name === experiment.name);
@@ -199,13 +221,7 @@ function checkComparable(baseline: Baseline, experiment: Experiment, file: strin
   );
 }
 
-function plansOf(
-  experiment: Experiment,
-  flags: Settings,
-  baseline: Baseline | null,
-  file: string,
-  request: Pick<PlanRequest, 'leader'>,
-): readonly Plan[] {
+function requestOf(flags: Settings, baseline: Baseline | null, file: string): PlanRequest {
   const { name, supports } = createSimulator(NODE_BYTES, () => Promise.resolve());
   const repeat = flags.seeds ?? baseline?.seeds.length ?? DEFAULT_SEEDS;
   if (baseline !== null && !flags.update && repeat > baseline.seeds.length) {
@@ -215,7 +231,7 @@ function plansOf(
       `use at most ${baseline.seeds.length}, or measure more with --update --seeds ${repeat} --because "…"`,
     );
   }
-  return makePlans(experiment, { runner: name, supports, repeat, ...request });
+  return { runner: name, supports, repeat };
 }
 
 async function measureAll(
@@ -272,7 +288,7 @@ function doneOf(job: Job, runs: readonly Run[]): Done {
   return {
     job,
     violated: at(({ violated }) => violated),
-    invalid: at(({ invalid }) => invalid),
+    invalid: at(({ invalid, newlyInvalid }) => invalid.filter((text) => !job.asBefore || !newlyInvalid.includes(text))),
     measurement: {
       experiment: experiment.name,
       experimentHash: hashOf(experiment),
@@ -280,6 +296,7 @@ function doneOf(job: Job, runs: readonly Run[]): Done {
       node: process.version,
       seeds: [...new Set(plans.map(({ seed }) => seed))],
       ...(job.leader === undefined ? {} : { leader: job.leader }),
+      model: MODEL,
       protocols,
     },
   };

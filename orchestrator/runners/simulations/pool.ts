@@ -11,6 +11,8 @@ export type Run = {
   readonly violated: readonly string[];
   /** Why the run does not count as a measurement. */
   readonly invalid: readonly string[];
+  /** Those of these reasons that earlier versions did not have. */
+  readonly newlyInvalid: readonly string[];
   /** For each leader that a fault took, the time until the next one, in ms; null: it was not replaced. */
   readonly electionsMs: readonly (number | null)[];
 };

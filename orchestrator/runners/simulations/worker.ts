@@ -38,12 +38,13 @@ async function measure(planned: Plan, swap: Swap): Promise<WorkerLine> {
       elections.observe(event);
     },
   });
-  const { metrics, verdicts, baseline, missed } = judgement.finish(false);
+  const { metrics, verdicts, baseline, missed, reasons = [] } = judgement.finish(false);
   const violated = verdicts.filter(isViolation).map(({ check, because }) => `${check}: ${because}`);
   return {
     figures: Object.fromEntries(Object.entries(metrics).map(([name, figure]) => [name, valueOf(figure)])),
     violated,
     invalid: violated.length > 0 ? [] : [...baseline.because, ...missed],
+    newlyInvalid: reasons.filter(({ code }) => code === 'below-optimum').map(({ text }) => text),
     electionsMs: elections.finish().map((ms) => (Number.isFinite(ms) ? ms : null)),
   };
 }

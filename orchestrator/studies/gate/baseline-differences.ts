@@ -1,6 +1,8 @@
 // How a measurement of the gate differs from its baseline.
 
+import type { Json } from '../../../node/contract.ts';
 import { canonicalJson } from '../../../node/kit/hash.ts';
+import { isFields } from '../../../node/kit/shape.ts';
 import type { Baseline, Measurement } from './baseline.ts';
 import type { Value } from './figures.ts';
 import type { Subject } from './verdict.ts';
@@ -21,6 +23,14 @@ export function subjectsOf(baseline: Baseline | null, measurement: Measurement):
       now: over(figures[figure], seeds),
     })),
   );
+}
+
+/** The options that the others lack, or have with another value. */
+function differing(options: Json, others: Json): string {
+  if (!isFields(options) || !isFields(others)) return canonicalJson(options);
+  const differs = ([name, value = null]: [string, Json | undefined]) =>
+    !Object.hasOwn(others, name) || canonicalJson(value) !== canonicalJson(others[name] ?? null);
+  return canonicalJson(Object.fromEntries(Object.entries(options).filter(differs)));
 }
 
 /** Differences other than those of figures: versions, options, and what only one side has. */
@@ -46,10 +56,12 @@ export function remarksOn(baseline: Baseline | null, measurement: Measurement): 
         .filter((name) => !Object.hasOwn(figures, name))
         .map((name) => `${experiment} ${label}: the figure ${name} of the baseline is no longer measured`),
     );
-    if (before.protocol !== protocol || canonicalJson(before.options) !== canonicalJson(options))
+    if (before.protocol !== protocol || canonicalJson(before.options) !== canonicalJson(options)) {
+      const [were, are] = [differing(before.options, options), differing(options, before.options)];
       remarks.push(
-        `${experiment} ${label}: the options were ${canonicalJson(before.options)} and are ${canonicalJson(options)}`,
+        `${experiment} ${label}: ${were === '{}' ? `new options ${are}` : `the options were ${were} and are ${are}`}`,
       );
+    }
   }
   if (added.size > 0) remarks.push(`${experiment}: new figures, not compared until --update: ${[...added].join(', ')}`);
   for (const label of Object.keys(baseline.protocols))

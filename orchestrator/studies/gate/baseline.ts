@@ -12,6 +12,8 @@ import { LOWER_BOUND } from './figures.ts';
 import type { Value } from './figures.ts';
 
 const VERSION = 1;
+/** Rises with every change of the lab that moves the results of unchanged protocols. Baselines without it have 1. */
+export const MODEL = 2;
 const MAX_HISTORY = 100;
 const MAX_CHARACTERS = 20_000_000;
 
@@ -31,6 +33,8 @@ const schema = z
     seeds: z.array(z.string()).min(1).max(1000),
     /** The seed drew the first leader. Absent: the nodes elected it, as with release 0.1.0. */
     leader: z.literal('drawn').optional(),
+    /** Absent: earlier-labs.ts applies. */
+    model: z.literal(MODEL).optional(),
     protocols: z.record(z.string(), measured),
     history: z
       .array(z.strictObject({ because: z.string(), lab: z.string(), moved: z.array(z.string()) }))
@@ -58,6 +62,7 @@ export type Measurement = {
   readonly node: string;
   readonly seeds: readonly string[];
   readonly leader?: 'drawn' | undefined;
+  readonly model?: typeof MODEL | undefined;
   readonly protocols: { readonly [label: string]: Measured };
 };
 export type Reason = Baseline['history'][number];

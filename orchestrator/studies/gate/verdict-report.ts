@@ -74,8 +74,13 @@ export function renderVerdict({ findings, limit, uncertain }: Verdict, seeds: nu
       `${subject.padEnd(width)}  ` +
       tally(findings.filter(({ experiment, label }) => `${experiment} ${label}` === subject)),
   );
-  for (const [call, title] of TITLES) {
-    const some = listed(findings, call);
+  const own = findings.filter(({ byLab }) => byLab === undefined);
+  const ofLab = findings.filter(({ byLab }) => byLab === true);
+  const sections = [
+    ...TITLES.map(([call, title]) => [title, listed(own, call)] as const),
+    ['moved since an earlier version of the lab: not counted', listed(ofLab, 'moved')] as const,
+  ];
+  for (const [title, some] of sections) {
     if (some.length === 0) continue;
     lines.push('', title, ...some.slice(0, MOST_LINES).map((finding) => `  ${describe(finding)}`));
     if (some.length > MOST_LINES) lines.push(`  and ${some.length - MOST_LINES} more`);
@@ -100,5 +105,8 @@ function lastLine(findings: readonly Finding[], limit: number, uncertain: number
       `improved: ${count('improved')} guarded ${count('improved') === 1 ? 'figure is' : 'figures are'} ` +
       `better${keep} (${rule})`
     );
+  const excused = findings.filter(({ byLab }) => byLab === true).length;
+  if (excused > 0)
+    return `ok: no regression that the lab's own changes could not explain; ${excused} not counted (${rule})`;
   return `ok: no guarded figure is worse (${rule})`;
 }

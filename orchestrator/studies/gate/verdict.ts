@@ -18,6 +18,8 @@ export type Finding = Comparison & {
   /** null for a figure that is not guarded; beyond three standard errors it has moved. */
   readonly worse: Worse | null;
   readonly call: Call;
+  /** A guarded figure has moved, but the baseline is of an earlier version, and the lab's changes may be the cause. */
+  readonly byLab?: true;
 };
 
 /** One figure of one protocol in one experiment. The two values of a seed have the same index. */
