@@ -74,20 +74,6 @@ export const MORE_SURVIVORS: readonly Explained[] = [
     'equivalent: the node promises this ballot next, and new ballots lie above its promise too',
   ),
   survivor(
-    'paxos/catch-up.ts',
-    'this.pace.answered();',
-    'this.pace.answered(); this.isAsking = false;',
-    'this.isAsking = false; this.pace.answered();',
-    'equivalent: the pace does not know of open questions',
-  ),
-  survivor(
-    'paxos/process.ts',
-    'if (from !== this.env.self) this.commander.responseTimes.answered(from, this.env.now() - this.scout.preparedMs);',
-    'if (from !== this.env.self) this.commander.responseTimes.answered(from,…',
-    'this.decide(message.votes.filter((vote) => vote.ballot === null));…',
-    'harmless: only if the decisions begin a new ballot, one estimate for thrifty sending is too short',
-  ),
-  survivor(
     'paxos/scout.ts',
     'this.preparedMs = this.env.now();',
     'this.preparedMs = this.env.now(); if (acceptor === this.env.self) this.acceptor.prepa…',
@@ -212,13 +198,6 @@ export const MORE_SURVIVORS: readonly Explained[] = [
     'this.configurations.truncate(0); this.entries.reset(index, term);',
     'this.entries.reset(index, term); this.configurations.truncate(0);',
     'equivalent: neither of the two reads what the other one changes',
-  ),
-  survivor(
-    'paxos/compaction.ts',
-    "if (again !== null) this.env.send(again.to, { type: 'fetch', ...again.fetch });",
-    "if (again !== null) this.env.send(again.to, { type: 'fetch', ...again.fetch }); if (this.t…",
-    'if (this.transfer.arriving === null) this.catchUp.tick(); if (again !== null) this.env.sen…',
-    'equivalent: parts are asked for again only while a state arrives, so only one condition can hold',
   ),
   survivor(
     'paxos/process.ts',

@@ -87,14 +87,6 @@ export const SURVIVORS: readonly Explained[] = [
       'already',
   ),
   survivor(
-    'paxos/commander.ts',
-    'if (this.membership.others.length > 0) this.env.sendBeforeDurable(this.membership.others, ' +
-      "this.progressMessage('decided'));",
-    'this.membership.others.length > 0',
-    'this.membership.others.length >= 0',
-    'equivalent: a message to no receivers is not sent',
-  ),
-  survivor(
     'paxos/promises.ts',
     'if (known === undefined || (vote.ballot ?? 0) > (known.ballot ?? 0)) this.found.set(vote.slot, vote);',
     '(vote.ballot ?? 0) > (known.ballot ?? 0)',
@@ -110,33 +102,11 @@ export const SURVIVORS: readonly Explained[] = [
   ),
   survivor(
     'paxos/membership.ts',
-    "else if (nowMs - change.sinceMs > SLOW_TIMEOUTS * longestMs) this.giveUpChange('busy');",
-    'nowMs - change.sinceMs > SLOW_TIMEOUTS * longestMs',
-    'nowMs - change.sinceMs >= SLOW_TIMEOUTS * longestMs',
-    'harmless: when the time limit is reached exactly, it gives up one period earlier',
-  ),
-  survivor(
-    'paxos/commander.ts',
-    "if (to.length > 0) this.env.sendBeforeDurable(to, { type: 'propose', ballot, decidedTo: " +
-      'this.learner.decidedTo, values: page });',
-    'to.length > 0',
-    'to.length >= 0',
-    'equivalent: a message to no receivers is not sent',
-  ),
-  survivor(
-    'paxos/membership.ts',
     'const possible = next.length > 0 && add.every((id) => numberOf(id) !== null && !members.includes(id)) && ' +
       'remove.every((id) => members.includes(id))',
     'next.length > 0',
     'next.length >= 0',
     'equivalent: an empty configuration has no quorum, so quorumProblem refuses it as well',
-  ),
-  survivor(
-    'paxos/membership.ts',
-    'if (!this.change.command.op.add.includes(from)) return;',
-    'if (!this.change.command.op.add.includes(from)) return;',
-    ';',
-    'equivalent: only joining nodes are ever looked up in `joiners`, and proposeIfCaughtUp does nothing new',
   ),
   survivor(
     'paxos/membership.ts',

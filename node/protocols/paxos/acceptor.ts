@@ -17,13 +17,15 @@ export class Acceptor {
   readonly learner: Learner;
   /** The highest ballot promised. Durable. */
   promised = 0;
+  /** The highest own ballot whose promise was withdrawn. It stays on disk, so that it is never begun again. */
+  withdrawn = 0;
   /** The latest acceptance in each slot. Durable. */
   votes = new Map<number, Vote>();
   lastAccepted = 0;
   /** A number drawn when this node found its disk lost. Until it is null again, the node has no vote. Durable. */
   recovery: number | null = null;
   /** Acceptances of this turn: each proposer gets one message with all of them. */
-  accepts = new Map<NodeId, { readonly ballot: number; readonly slots: number[] }>();
+  accepts = new Map<NodeId, { readonly ballot: number; readonly slots: number[]; resentMs?: number }>();
 
   constructor(env: PaxosEnv, learner: Learner) {
     this.env = env;
@@ -49,8 +51,17 @@ export class Acceptor {
     this.env.send(proposer, this.promise(ballot, from));
   }
 
+  /**
+   * Takes back the promise of this node's own ballot, and returns to the one before. That is safe only if its proposer
+   * has given the ballot up in phase 1: nobody else relies on the promise, and nothing was proposed because of it.
+   */
+  withdraw(earlier: number): void {
+    this.withdrawn = this.promised;
+    this.promised = earlier;
+  }
+
   /** Phase 2. Returns false if the ballot is refused. A node without a vote keeps the values, and tells nobody. */
-  propose(proposer: NodeId, ballot: number, values: readonly Proposal[]): boolean {
+  propose(proposer: NodeId, ballot: number, values: readonly Proposal[], resentMs?: number): boolean {
     if (ballot < this.promised) {
       this.refuse(proposer, ballot);
       return false;
@@ -75,16 +86,17 @@ export class Acceptor {
       this.accepts.set(proposer, accepts);
     }
     for (const value of near) accepts.slots.push(value.slot);
+    if (resentMs !== undefined) accepts.resentMs = resentMs;
     return true;
   }
 
   /** Acknowledges the proposals of this turn, to the proposer or to all learners. */
   flush(learners: readonly NodeId[] | null): void {
-    for (const [proposer, { ballot, slots }] of this.accepts) {
+    for (const [proposer, { ballot, slots, resentMs }] of this.accepts) {
       const to = learners === null ? proposer : withOne(learners, proposer);
       // After a pause a node receives many proposals at once and in any order, so one message may not hold all ranges.
       for (const ranges of rangesOf(slots, this.env.maxMessageBytes))
-        this.env.send(to, { type: 'accept', ballot, slots: ranges });
+        this.env.send(to, { type: 'accept', ballot, slots: ranges, ...(resentMs !== undefined && { resentMs }) });
     }
     if (this.accepts.size > 0) this.accepts.clear();
   }

@@ -29,6 +29,8 @@ export class Candidacy {
   readonly mode: LeaderMode;
   /** The highest ballot seen in any message. */
   highestBallot = 0;
+  /** What this node had promised when it began its ballot. */
+  promisedBefore = 0;
   /** The first slot of the last page that the candidate of the promised ballot has asked for. */
   lastAskedPage = 0;
   /** Whether an early ballot has failed, so that this process uses ordinary quorums until it restarts. */
@@ -96,6 +98,7 @@ export class Candidacy {
       return;
     }
     if (this.proposer.phase !== 'preparing') {
+      this.promisedBefore = this.acceptor.promised;
       this.proposer.begin(this.nextBallot());
       this.highestBallot = this.proposer.ballot;
       if (this.mode.isElected) this.detector.leader = null;
@@ -131,6 +134,33 @@ export class Candidacy {
     const wasMissed = this.isStickyLeader && promised % BALLOT_STEP === numberOf(from);
     if (wasMissed && this.hearsQuorum(Infinity)) this.campaignAnew();
     else this.lose();
+  }
+
+  /** Whether this node is a candidate with no promise but its own, which it may still withdraw. */
+  get isTentative(): boolean {
+    const { phase, ballot, promises } = this.proposer;
+    return (
+      phase === 'preparing' &&
+      this.mode.isSticky &&
+      this.acceptor.promised === ballot &&
+      [...promises.pages.keys()].every((node) => node === this.env.self)
+    );
+  }
+
+  /** The promise that binds this node. */
+  get firmPromise(): number {
+    return this.isTentative ? this.promisedBefore : this.acceptor.promised;
+  }
+
+  /**
+   * Called for a message of phase 2. A candidate that has merely missed the leader gives up and follows again.
+   * Otherwise it would refuse the leader's ballot, and force it into a new one.
+   */
+  withdrawFor(from: NodeId, ballot: number): void {
+    if (!this.isTentative || ballot > this.proposer.ballot || !this.configurations.members.includes(from)) return;
+    if (ballot < Math.max(this.promisedBefore, this.detector.leaderBallot)) return;
+    this.lose();
+    this.acceptor.withdraw(this.promisedBefore);
   }
 
   /** Called when a higher ballot is seen. */
@@ -218,6 +248,7 @@ export class Candidacy {
   }
 
   heardProposal(from: NodeId, ballot: number, decidedTo: number): void {
+    this.withdrawFor(from, ballot);
     this.heardProposer(from, ballot, decidedTo);
     this.mode.onRival?.();
     if (ballot > this.acceptor.promised && ballot > this.proposer.ballot) this.lose();

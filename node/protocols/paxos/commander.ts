@@ -1,24 +1,26 @@
-// The commander sends the messages of phase 2 for the proposer's ballot, repeats them, and announces decisions. It
-// remembers what the others were told and how quickly they answer. Nothing of it is durable.
+// The commander sends the messages of phase 2 for the proposer's ballot: it chooses who gets a proposal, and announces
+// decisions. streams.ts repeats what is lost. Nothing of it is durable.
 //
 // Two messages may leave before the disk is done. `propose` may, because its ballot is durable and a later life begins
 // a higher one, so nobody can propose another value at this (ballot, slot). `decided` may, because a decision never
 // changes.
 
 import type { NodeId, Reconfigure } from '../../contract.ts';
-import { pageOf, pagesOf } from '../../kit/pages.ts';
+import { pageOf } from '../../kit/pages.ts';
 import type { Acceptor } from './acceptor.ts';
 import type { Configurations } from './configurations.ts';
 import type { FailureDetector } from './failure-detector.ts';
 import type { Learner } from './learner.ts';
 import type { Membership } from './membership.ts';
-import type { Accept, ProgressMessage } from './messages.ts';
+import type { ProgressMessage } from './messages.ts';
 import type { PaxosEnv, Settings } from './options.ts';
 import type { Proposer } from './proposer.ts';
 import type { Quorums } from './quorums.ts';
-import { Resends } from './resends.ts';
-import { ResponseTimes } from './response-times.ts';
+import { Streams } from './streams.ts';
 import type { Proposal } from './values.ts';
+
+/** Under load, a lagging acceptor gets heartbeats more often, so that it begins to catch up soon after its return. */
+const LAGGING_HEARTBEATS_PER_PERIOD = 5;
 
 export class Commander {
   readonly env: PaxosEnv;
@@ -30,8 +32,7 @@ export class Commander {
   readonly proposer: Proposer;
   readonly detector: FailureDetector;
   readonly membership: Membership;
-  readonly responseTimes: ResponseTimes;
-  readonly resends: Resends;
+  readonly streams: Streams;
   heartbeatMs = 0;
   /** The last decided slot that was announced to the others; -1 makes a new leader announce it in any case. */
   announcedTo = 0;
@@ -53,8 +54,7 @@ export class Commander {
     this.proposer = parts.proposer;
     this.detector = parts.detector;
     this.membership = parts.membership;
-    this.responseTimes = new ResponseTimes(this.env.self);
-    this.resends = new Resends(this.detector.periodMs);
+    this.streams = new Streams(this.env, this.learner, this.proposer, this.options.timeoutMs, this.detector.periodMs);
   }
 
   takeOver(): void {
@@ -70,63 +70,59 @@ export class Commander {
       const page = end < 0 ? alike : alike.slice(0, end);
       first += page.length;
       const to = this.askedOf(members).filter((member) => member !== this.env.self);
-      if (to.length > 0)
-        this.env.sendBeforeDurable(to, { type: 'propose', ballot, decidedTo: this.learner.decidedTo, values: page });
+      this.streams.propose(to, page);
       this.acceptor.propose(this.env.self, ballot, page);
     }
     if (this.options.thrifty) return;
     this.announcedTo = this.learner.decidedTo;
     this.announcedToAll = true;
+    if (this.env.now() - this.heartbeatMs >= this.detector.periodMs / LAGGING_HEARTBEATS_PER_PERIOD)
+      this.sendHeartbeat(this.configurations.members.filter((member) => this.streams.lags(member)));
   }
 
   membersAt(value: Proposal | undefined): readonly NodeId[] {
     return this.configurations.at(value?.slot ?? 0).members;
   }
 
-  /** The acceptors that get a proposal: all, or with thrifty sending the quickest phase-2 quorum. */
-  askedOf(members: readonly NodeId[]): readonly NodeId[] {
-    return this.options.thrifty
-      ? this.quorums.quickest(this.proposer.ballot, members, (member) => this.responseTimes.of(member))
-      : members;
-  }
-
-  noteTime(from: NodeId, { slots }: Accept): void {
-    const flight = from === this.env.self ? undefined : this.proposer.inFlight.get(slots[0]?.[0] ?? 0);
-    if (flight !== undefined) this.responseTimes.answered(from, this.env.now() - flight.sentMs);
-  }
-
-  heartbeatAnswered(from: NodeId): void {
-    this.responseTimes.alive(from, this.env.now() - this.heartbeatMs);
-  }
-
-  /** Sends retransmissions. */
-  repeat(overdueMs: number): void {
-    for (const member of this.configurations.members) if (member !== this.env.self) this.resend(member, overdueMs);
-    this.proposer.resent(overdueMs, this.env.now());
-  }
-
-  /** Sends a heartbeat to those who got no proposal in this period. */
-  heartbeat(): void {
-    const untold = this.announcedToAll ? (this.membership.change?.command.op.add ?? []) : this.membership.others;
-    if (untold.length === 0) return;
-    this.env.send(untold, this.progressMessage('heartbeat'));
-    this.heartbeatMs = this.env.now();
-    if (!this.announcedToAll) this.announcedTo = this.learner.decidedTo;
-  }
-
   /**
-   * Sends overdue proposals again: one message per period, and twice as many as before while those are accepted. This
-   * happens only by the timer, because answers may be duplicated.
+   * The acceptors that get a proposal: with thrifty sending the quickest phase-2 quorum, else all. Those that lag are
+   * left out if the rest is a quorum. They fetch the decisions at their own pace, which keeps their links from filling.
    */
-  resend(acceptor: NodeId, overdueMs: number): void {
-    const overdue = this.proposer.overdue(acceptor, overdueMs);
-    const [next] = overdue;
-    if (next === undefined) return;
-    this.responseTimes.silent(acceptor);
-    const messages = this.resends.allowed(acceptor, next.slot, this.env.now());
+  askedOf(members: readonly NodeId[]): readonly NodeId[] {
     const { ballot } = this.proposer;
-    for (const values of pagesOf(overdue, this.env.maxMessageBytes, messages))
-      this.env.sendBeforeDurable(acceptor, { type: 'propose', ballot, decidedTo: this.learner.decidedTo, values });
+    if (this.options.thrifty)
+      return this.quorums.quickest(ballot, members, (member) => this.streams.responseMs(member));
+    const keepsUp = (member: NodeId) => !this.streams.lags(member);
+    return this.quorums.phase2(ballot, members, keepsUp) ? members.filter(keepsUp) : members;
+  }
+
+  heartbeatAnswered(from: NodeId, decidedTo: number): void {
+    const stream = this.streams.to(from);
+    if (decidedTo >= this.learner.decidedTo) stream.resume();
+    // A heartbeat waits for no disk, so it gives only a first estimate for thrifty sending.
+    if (stream.isSilent && stream.roundTrip.smoothedMs === null) stream.measured(this.env.now() - this.heartbeatMs);
+    stream.isSilent = false;
+  }
+
+  /** Called once per period in phase 2. */
+  tick(overdueMs: number): void {
+    this.streams.tick(overdueMs);
+    this.proposer.adjustWindow(this.env.now(), this.detector.periodMs);
+  }
+
+  /** Called once per period on a leader. Those who got its proposals need no heartbeat. */
+  heartbeat(): void {
+    if (!this.options.thrifty) this.streams.findLagging();
+    const { others, change } = this.membership;
+    const isUntold = (id: NodeId) => this.streams.lags(id) || change?.command.op.add.includes(id) === true;
+    this.sendHeartbeat(this.announcedToAll ? others.filter(isUntold) : others);
+    if (!this.announcedToAll && others.length > 0) this.announcedTo = this.learner.decidedTo;
+  }
+
+  sendHeartbeat(to: readonly NodeId[]): void {
+    if (to.length === 0) return;
+    this.env.send(to, this.progressMessage('heartbeat'));
+    this.heartbeatMs = this.env.now();
   }
 
   endPeriod(): void {
@@ -139,8 +135,8 @@ export class Commander {
 
   announceDecided(): void {
     if (this.proposer.inFlight.size > 0 || this.learner.decidedTo <= this.announcedTo) return;
-    if (this.membership.others.length > 0)
-      this.env.sendBeforeDurable(this.membership.others, this.progressMessage('decided'));
+    const to = this.membership.others.filter((id) => !this.streams.lags(id));
+    if (to.length > 0) this.env.sendBeforeDurable(to, this.progressMessage('decided'));
     this.announcedTo = this.learner.decidedTo;
   }
 

@@ -1,11 +1,12 @@
 // Log compaction and state transfer. When the log has grown long, or after `checkpointEvery` decided slots, it is
 // replaced by the state of the state machine and the votes above it. Values before the previous checkpoint are
-// forgotten. A node that needs a forgotten value gets the whole state, in parts (kit/state-transfer.ts).
+// forgotten, unless a node is still catching up on them. A node that needs a forgotten value gets the whole state, in parts (kit/state-transfer.ts).
 //
 // A promise says up to which slot its sender has forgotten the values. A candidate that knows less has to install a
 // state first: a forgotten slot looks empty in the promise, but is decided.
 
 import type { Json, NodeId, Position } from '../../contract.ts';
+import { jsonBytes } from '../../json-bytes.ts';
 import { type Offer, type StatePart, StateTransfer } from '../../kit/state-transfer.ts';
 import type { Acceptor } from './acceptor.ts';
 import type { CatchUp } from './catch-up.ts';
@@ -23,6 +24,13 @@ export type Installed = {
   readonly returns?: readonly number[];
 };
 
+/** The most bytes of values that are kept for a node that is catching up. If it falls further behind, it gets a state. */
+const MAX_KEPT_BYTES = 64 * 2 ** 20;
+/** Periods after its last request for which they are kept. */
+const KEPT_PERIODS = 20;
+/** The size of these values is estimated from a sample. */
+const SAMPLES = 32;
+
 export class Compaction {
   readonly env: PaxosEnv;
   readonly options: Settings;
@@ -33,6 +41,8 @@ export class Compaction {
   readonly transfer: StateTransfer;
   /** The slot of the last checkpoint. */
   checkpointAt = 0;
+  /** The nodes that are catching up: the last slot that each has, and the periods since it said so. */
+  followers = new Map<NodeId, { readonly slot: number; idle: number }>();
 
   constructor(parts: Pick<Compaction, 'env' | 'options' | 'configurations' | 'learner' | 'acceptor' | 'catchUp'>) {
     this.env = parts.env;
@@ -58,18 +68,34 @@ export class Compaction {
   shorten(): void {
     const { state, at } = this.env.snapshot();
     if (at.slot > this.checkpointAt) {
-      // A node that installs the offered state needs the values that follow.
-      const forgotten = Math.min(this.checkpointAt, this.transfer.offeredSlot ?? Infinity);
+      const forgotten = Math.min(this.checkpointAt, ...this.neededAfter());
       this.learner.forget(forgotten);
       this.acceptor.forget(forgotten);
     }
     this.env.compact?.(this.shortLog(state, at));
   }
 
+  /** The slots after which other nodes need the values. One that installs the offered state needs all that follow. */
+  neededAfter(): readonly number[] {
+    const slots = [this.transfer.offeredSlot ?? Infinity, ...[...this.followers.values()].map(({ slot }) => slot)];
+    return slots.filter((slot) => slot < this.checkpointAt && this.bytesAfter(slot) <= MAX_KEPT_BYTES);
+  }
+
+  /** Infinity if some of the values are forgotten already. */
+  bytesAfter(slot: number): number {
+    const { decided, decidedTo, compactedTo } = this.learner;
+    if (slot < compactedTo) return Infinity;
+    const step = Math.ceil((decidedTo - slot) / SAMPLES);
+    let bytes = 0;
+    for (let at = slot + 1; at <= decidedTo; at += step) bytes += step * jsonBytes(decided.get(at) ?? null);
+    return bytes;
+  }
+
   /** A log with the state, the promise, and all values accepted or decided after the state. */
   shortLog(state: Json, at: Position): readonly Entry[] {
     this.checkpointAt = at.slot;
-    const { promised, votes } = this.acceptor;
+    const { votes } = this.acceptor;
+    const promised = Math.max(this.acceptor.promised, this.acceptor.withdrawn);
     const ballots = new Map<number, Proposal[]>();
     for (const vote of votes.values()) {
       if (vote.slot <= at.slot || vote.ballot === null) continue;
@@ -99,10 +125,19 @@ export class Compaction {
     return { slot: at.slot, state: this.installed(state, at) };
   }
 
-  /** Answers with decided values, or with the state if the first of them is forgotten. */
-  onLearn(from: NodeId, learn: Learn): void {
-    if (learn.from > this.learner.compactedTo) this.catchUp.answer(from, learn);
-    else this.sendParts(from, [this.transfer.offer(learn.from, () => this.present())]);
+  /**
+   * Answers with decided values, or with the state if the first of them is forgotten. Returns whether the node has
+   * caught up with that.
+   */
+  onLearn(from: NodeId, learn: Learn): boolean {
+    if (learn.from <= this.learner.compactedTo) {
+      this.sendParts(from, [this.transfer.offer(learn.from, () => this.present())]);
+      return false;
+    }
+    const isAll = this.catchUp.answer(from, learn);
+    if (isAll) this.followers.delete(from);
+    else this.followers.set(from, { slot: learn.from - 1, idle: 0 });
+    return isAll;
   }
 
   onFetch(from: NodeId, fetch: Fetch): void {
@@ -119,9 +154,10 @@ export class Compaction {
 
   /** Returns the state once it is whole. */
   onState(from: NodeId, message: StateMessage): Installed | null {
-    this.catchUp.noteProgress(from, message.decidedTo);
     const { fetch, state } = this.transfer.receive(from, message, this.learner.decidedTo);
     if (fetch !== null) this.env.send(from, { type: 'fetch', ...fetch });
+    this.catchUp.suspend(state !== null || this.transfer.arriving !== null);
+    this.catchUp.noteProgress(from, message.decidedTo);
     return state as unknown as Installed | null;
   }
 
@@ -138,6 +174,8 @@ export class Compaction {
   tick(): void {
     const again = this.transfer.tick(this.catchUp.ahead?.from ?? null);
     if (again !== null) this.env.send(again.to, { type: 'fetch', ...again.fetch });
-    if (this.transfer.arriving === null) this.catchUp.tick();
+    this.catchUp.suspend(this.transfer.arriving !== null);
+    this.catchUp.tick();
+    for (const [node, follower] of this.followers) if (++follower.idle > KEPT_PERIODS) this.followers.delete(node);
   }
 }

@@ -77,22 +77,23 @@ export class Learner {
     return this.lastDecided > this.decidedTo;
   }
 
-  /** The first `limit` slots that are missing before a decided one. */
-  gaps(limit: number): readonly number[] {
+  /** The first `limit` slots that are missing up to `upTo`, or before a decided one. */
+  gaps(upTo: number, limit: number): readonly number[] {
     const slots: number[] = [];
-    for (let slot = this.decidedTo + 1; slot < this.lastDecided && slots.length < limit; slot++)
+    const last = Math.max(upTo, this.lastDecided);
+    for (let slot = this.decidedTo + 1; slot <= last && slots.length < limit; slot++)
       if (!this.decided.has(slot)) slots.push(slot);
     return slots;
   }
 
-  /** At most `limit` decided values from a slot on, up to the first one that is forgotten. */
-  valuesFrom(first: number, limit: number): readonly Proposal[] {
-    const values: Proposal[] = [];
-    for (let slot = first; slot <= this.decidedTo && values.length < limit; slot++) {
-      const value = this.decided.get(slot);
-      if (value === undefined) break;
-      values.push(value);
+  /** The committed values in these ranges of slots, up to the first one that is forgotten. */
+  *valuesIn(ranges: readonly (readonly [number, number])[]): Generator<Proposal> {
+    for (const [first, last] of ranges) {
+      for (let slot = first; slot <= Math.min(last, this.decidedTo); slot++) {
+        const value = this.decided.get(slot);
+        if (value === undefined) return;
+        yield value;
+      }
     }
-    return values;
   }
 }

@@ -37,8 +37,8 @@ const MESSAGES: readonly Message[] = [
   { type: 'heartbeat', ballot: 1025, decidedTo: 4 },
   { type: 'heartbeatReply', ballot: 1024, decidedTo: 4 },
   { type: 'gossip', decidedTo: 0, asks: true },
-  { type: 'learn', from: 1, most: 64 },
-  { type: 'learnReply', decidedTo: 1, values: [value] },
+  { type: 'learn', from: 1, bytes: 8192, askedMs: 0 },
+  { type: 'learnReply', decidedTo: 1, askedMs: 0, part: 0, parts: 1, more: false, values: [value] },
   { type: 'state', decidedTo: 9, id: 'n1.9.1', slot: 9, part: 1, text: '{"at":' },
   { type: 'fetch', id: 'f00d', parts: [1, 2] },
 ];
@@ -93,9 +93,9 @@ describe('a message from the network', () => {
   test.each([
     [{ type: 'prepare', ballot: 1, from: 1 }],
     [{ type: 'prepare', ballot: 2 ** 52 + 1, from: 1 }],
-    [{ type: 'learn', from: 0, most: 64 }],
-    [{ type: 'learn', from: 1, most: -1 }],
-    [{ type: 'learn', from: 1, most: 64, gaps: [[2, 1]] }],
+    [{ type: 'learn', from: 0, bytes: 8192, askedMs: 0 }],
+    [{ type: 'learn', from: 1, bytes: -1, askedMs: 0 }],
+    [{ type: 'learn', from: 1, bytes: 8192, askedMs: 0, gaps: [[2, 1]] }],
     [{ type: 'accept', ballot: 1024, slots: [[3, 1]] }],
     [{ type: 'accept', ballot: 1024, slots: [[1, 1_000_000]] }],
     [{ type: 'accept', ballot: 1024, slots: [[1]] }],

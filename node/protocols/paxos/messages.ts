@@ -9,6 +9,7 @@
 //   recovering · recovered          a node that has lost its disk asks for its vote
 
 import type { Json, NodeId, Position } from '../../contract.ts';
+import { jsonBytes } from '../../json-bytes.ts';
 import {
   areMembers,
   form,
@@ -43,12 +44,15 @@ export type Propose = {
   readonly ballot: number;
   readonly decidedTo: number;
   readonly values: readonly Proposal[];
+  /** Only in a retransmission: when it was sent, by the proposer's clock. The answer echoes it. */
+  readonly resentMs?: number;
 };
 /** `slots` are ranges that include both ends. */
 export type Accept = {
   readonly type: 'accept';
   readonly ballot: number;
   readonly slots: readonly (readonly [number, number])[];
+  readonly resentMs?: number;
 };
 /** `ballot` was refused because the acceptor has promised the higher ballot `promised`. */
 export type Nack = { readonly type: 'nack'; readonly ballot: number; readonly promised: number };
@@ -61,18 +65,33 @@ export type ProgressMessage = {
   readonly ballot: number;
   readonly decidedTo: number;
 };
-/** `asks` requests an answer from nodes that are no members, to learn how far a joining node has caught up. */
-export type Gossip = { readonly type: 'gossip'; readonly decidedTo: number; readonly asks: boolean };
-/** `most` limits the number of values in the answer. With `gaps`, only the slots of these ranges are wanted. */
+/**
+ * `asks` requests an answer, to learn before a change of members who is up, and how far a joining node has caught up.
+ * `recovering` is set by a node without a vote.
+ */
+export type Gossip = {
+  readonly type: 'gossip';
+  readonly decidedTo: number;
+  readonly asks: boolean;
+  readonly recovering?: boolean;
+};
+/** `bytes` limits the values in the answer. With `gaps`, only the slots of these ranges are wanted. */
 export type Learn = {
   readonly type: 'learn';
   readonly from: number;
-  readonly most: number;
+  readonly bytes: number;
+  /** When it was sent, by the learner's clock. The answer echoes it. */
+  readonly askedMs: number;
   readonly gaps?: Accept['slots'];
 };
+/** One of the `parts` packets of an answer, from 0. With `more`, the answer was cut off at the requested size. */
 export type LearnReply = {
   readonly type: 'learnReply';
   readonly decidedTo: number;
+  readonly askedMs: number;
+  readonly part: number;
+  readonly parts: number;
+  readonly more: boolean;
   readonly values: readonly Proposal[];
 };
 /** One part of a state. `decidedTo` is how far its sender knows every slot decided. */
@@ -162,6 +181,31 @@ export function rangesOf(
   return pages;
 }
 
+/** The values that fit into one datagram of the default size, next to its header and the other fields. */
+const PACKET_BYTES = 1200;
+
+/**
+ * Divides values among messages of one datagram each, as far as their size allows. A longer message is lost with any of
+ * its datagrams, so it is of little use for repairing a loss.
+ */
+export function* packetsOf(
+  values: Iterable<Proposal>,
+  maxMessageBytes: number,
+): Generator<{ readonly values: readonly Proposal[]; readonly bytes: number }> {
+  const room = Math.min(PACKET_BYTES, maxMessageBytes - ENVELOPE_BYTES);
+  let packet: { readonly values: Proposal[]; bytes: number } = { values: [], bytes: 0 };
+  for (const value of values) {
+    const bytes = jsonBytes(value) + 1;
+    if (packet.bytes > 0 && packet.bytes + bytes > room) {
+      yield packet;
+      packet = { values: [], bytes: 0 };
+    }
+    packet.values.push(value);
+    packet.bytes += bytes;
+  }
+  if (packet.bytes > 0) yield packet;
+}
+
 /** No correct node sends more. Larger values would make a loop endless or a number overflow. */
 const MAX_RANGE = 65_536;
 const MAX_BALLOT = 2 ** 50;
@@ -170,6 +214,7 @@ function isBallot(value: Json | undefined): value is number {
   return isNatural(value) && value >= BALLOT_STEP && value < MAX_BALLOT;
 }
 
+const isTime = (value: Json | undefined) => typeof value === 'number' && Number.isFinite(value);
 const isChange = (value: Json | undefined) => commandOf(value)?.op.type === 'reconfigure';
 const isProposal = form({
   slot: isSlot,
@@ -196,15 +241,22 @@ const read = readerByType<Message>({
     compactedTo: isNatural,
     votes: areVotes,
   }),
-  propose: form({ values: list(isProposal) }, isProgress),
-  accept: form({ ballot: isBallot, slots: list(isRange) }),
+  propose: form({ values: list(isProposal), resentMs: optional(isTime) }, isProgress),
+  accept: form({ ballot: isBallot, slots: list(isRange), resentMs: optional(isTime) }),
   nack: form({ ballot: isBallot, promised: isBallot }),
   decided: isProgress,
   heartbeat: isProgress,
   heartbeatReply: isProgress,
-  gossip: form({ decidedTo: isNatural, asks: isBoolean }),
-  learn: form({ from: isSlot, most: isNatural, gaps: optional(list(isRange)) }),
-  learnReply: form({ decidedTo: isNatural, values: list(isProposal) }),
+  gossip: form({ decidedTo: isNatural, asks: isBoolean, recovering: optional(isBoolean) }),
+  learn: form({ from: isSlot, bytes: isNatural, askedMs: isTime, gaps: optional(list(isRange)) }),
+  learnReply: form({
+    decidedTo: isNatural,
+    askedMs: isTime,
+    part: isNatural,
+    parts: isSlot,
+    more: isBoolean,
+    values: list(isProposal),
+  }),
   state: form({ decidedTo: isNatural }, isStatePart),
   fetch: form({}, isStateFetch),
   recovering: form({ recovery: isNatural, decidedTo: isNatural }),

@@ -2,10 +2,11 @@
 
 import type { Env, Facts, Leadership, NodeId } from '../../contract.ts';
 import { DEFAULT_TIMEOUT_MS, resolveTimeoutMs } from '../../kit/election-timeout.ts';
+import { largestRoundTripMs, roundTripMs } from '../../kit/latency.ts';
 import { Problems, type Resolved } from '../../kit/problems.ts';
 import { majorityOf } from '../../kit/quorum.ts';
 import type { Entry, Message } from './messages.ts';
-import { gridOf, quorumProblem } from './quorums.ts';
+import { gridOf, quorumProblem, Quorums } from './quorums.ts';
 
 export type Options = {
   /**
@@ -33,17 +34,20 @@ export type Options = {
   /** The first ballots skip phase 1 and need every acceptor in phase 2. If one does not answer, majorities follow. */
   readonly allAboard: boolean;
   /**
-   * Range of the failure detector's randomized timeout. A third of its lower end is the period of heartbeats, gossip
-   * and retransmissions. 'auto' is [150, 300], or [t, 2 t] where t, five times the plan's largest round trip with a
+   * Range of the failure detector's randomized timeout. A third of its lower end is the period of heartbeats and
+   * gossip. 'auto' is [150, 300], or [t, 2 t] where t, five times the plan's largest round trip with a
    * durable write, is longer than 150.
    */
   readonly timeoutMs: 'auto' | readonly [number, number];
   /**
    * α: the most undecided slots in flight, and the slots between the decision of a configuration and its first slot.
+   * 'auto' is 1024, or more if the load needs it on this network.
    */
-  readonly window: number;
+  readonly window: number | 'auto';
   /** Decided slots after which the log on disk is replaced by a state. 'auto': when it has grown by half. */
   readonly checkpointEvery: number | 'auto';
+  /** Refuses a change of members unless a quorum of the new members answers, as etcd does. */
+  readonly strictReconfigCheck: boolean;
 };
 
 export type Settings = ReturnType<typeof settledOptions>;
@@ -60,14 +64,18 @@ export const DEFAULTS: Options = {
   phase1Bypass: false,
   allAboard: false,
   timeoutMs: 'auto',
-  window: 1024,
+  window: 'auto',
   checkpointEvery: 'auto',
+  strictReconfigCheck: true,
 };
 
 const BACKOFFS = ['none', 'fixed', 'exponential'];
 const LEARNERS = ['proposer', 'broadcast'];
 /** A membership change fills that many slots with no-ops. */
 const MAX_WINDOW = 65_536;
+const DEFAULT_WINDOW = 1024;
+/** Round trips of load that the window has room for. A lost slot holds it up until every acceptor has fetched that. */
+const WINDOW_ROUND_TRIPS = { clean: 2, lossy: 6 };
 
 export type Leader =
   | { readonly mode: 'stable' | 'fixed'; readonly node: NodeId }
@@ -149,13 +157,43 @@ function resolveQuorums(options: Options, members: number, problems: Problems): 
 function checkWords(options: Options, problems: Problems): void {
   problems.oneOf('backoff', BACKOFFS, options.backoff, ', ');
   problems.oneOf('learners', LEARNERS, options.learners, ', ');
-  if (!Number.isInteger(options.window) || options.window < 1 || options.window > MAX_WINDOW) {
-    problems.wrong('window', `a whole number of slots from 1 to ${MAX_WINDOW}`, options.window);
-  }
   const { checkpointEvery } = options;
   if (checkpointEvery !== 'auto' && (!Number.isInteger(checkpointEvery) || checkpointEvery < 1)) {
     problems.wrong('checkpointEvery', 'auto or a whole number of slots from 1 on', checkpointEvery);
   }
+}
+
+/** The slots in flight under this load, if each takes `tookMs`. */
+function slotsInFlight({ load }: Facts, tookMs: number): number {
+  return Math.ceil(load?.connections ?? ((load?.ratePerSecond ?? 0) * tookMs) / 1000);
+}
+
+/** The time for phase 2 of the best placed proposer. */
+function quickestCommitMs(options: Options, facts: Facts): number {
+  const times = (facts.leader === null ? facts.members : [facts.leader]).map((proposer) => {
+    const acceptedMs = (acceptor: NodeId) => roundTripMs(facts, proposer, acceptor) + facts.fsyncMs;
+    return Math.max(...new Quorums(options).quickest(Infinity, facts.members, acceptedMs).map(acceptedMs));
+  });
+  return Math.min(...times);
+}
+
+function resolveWindow(options: Options, facts: Facts, problems: Problems): number {
+  const roundTrips = (facts.loss ?? 0) > 0 ? WINDOW_ROUND_TRIPS.lossy : WINDOW_ROUND_TRIPS.clean;
+  const ample = slotsInFlight(facts, roundTrips * (largestRoundTripMs(facts) + 2 * facts.fsyncMs));
+  const automatic = Math.min(MAX_WINDOW, 2 ** Math.ceil(Math.log2(Math.max(DEFAULT_WINDOW, ample))));
+  const window = options.window === 'auto' ? automatic : options.window;
+  if (!Number.isInteger(window) || window < 1 || window > MAX_WINDOW) {
+    problems.wrong('window', `auto or a whole number of slots from 1 to ${MAX_WINDOW}`, window);
+    return automatic;
+  }
+  const needed = slotsInFlight(facts, quickestCommitMs(options, facts));
+  if (window < needed)
+    problems.warn(
+      'window',
+      `${window} is less than the ${needed} slots that this load keeps in flight: commands will queue` +
+        (window < automatic ? `; auto takes ${automatic}` : ''),
+    );
+  return window;
 }
 
 /** Called when a run is planned. */
@@ -165,16 +203,20 @@ export function resolve(options: Options, facts: Facts): Resolved<Options> {
   const quorums = resolveQuorums(options, facts.members.length, problems);
   const timeoutMs = resolveTimeoutMs('timeoutMs', options.timeoutMs, facts, problems);
   checkWords(options, problems);
-  return { options: { ...options, ...quorums, leader, timeoutMs }, problems: problems.all };
+  const window = resolveWindow({ ...options, ...quorums }, facts, problems);
+  return { options: { ...options, ...quorums, leader, timeoutMs, window }, problems: problems.all };
 }
 
 /** The options as a process uses them, also if they were never resolved. */
-export function settledOptions(
-  options: Options,
-): Omit<Options, 'leader' | 'timeoutMs'> & { readonly leader: Leader; readonly timeoutMs: readonly [number, number] } {
+export function settledOptions(options: Options): Omit<Options, 'leader' | 'timeoutMs' | 'window'> & {
+  readonly window: number;
+  readonly leader: Leader;
+  readonly timeoutMs: readonly [number, number];
+} {
   return {
     ...options,
     leader: leaderOf(options.leader) ?? { mode: 'stable', node: null },
+    window: options.window === 'auto' ? DEFAULT_WINDOW : options.window,
     timeoutMs: options.timeoutMs === 'auto' ? DEFAULT_TIMEOUT_MS : options.timeoutMs,
   };
 }

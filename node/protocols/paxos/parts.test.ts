@@ -1,10 +1,9 @@
-// Tests of exact bounds in the parts of a process: acceptor, learner, tally, catch-up and failure detector.
+// Tests of exact bounds in the parts of a process: acceptor, learner, tally and failure detector.
 
 import { expect, test } from 'vitest';
 import type { Command, Env, NodeId } from '../../contract.ts';
 import { CommandIndex } from '../../kit/command-index.ts';
 import { Acceptor } from './acceptor.ts';
-import { CatchUp } from './catch-up.ts';
 import { Configurations } from './configurations.ts';
 import { FailureDetector } from './failure-detector.ts';
 import { Learner } from './learner.ts';
@@ -12,7 +11,6 @@ import type { Entry, Message, PromisePage } from './messages.ts';
 import type { Options } from './options.ts';
 import { Promises } from './promises.ts';
 import { Quorums } from './quorums.ts';
-import { ResponseTimes } from './response-times.ts';
 import { Tally } from './tally.ts';
 import type { Proposal } from './values.ts';
 
@@ -21,7 +19,6 @@ const valueAt = (slot: number): Proposal => ({ slot, epoch: 1024, command: comma
 
 /** The parts of n1, which knows slots 1 to `decided`. */
 function parts(decided = 0, window = 4096) {
-  const sent: { readonly to: NodeId | readonly NodeId[]; readonly message: Message }[] = [];
   const clock = { nowMs: 0 };
   const env = {
     self: 'n1',
@@ -31,9 +28,6 @@ function parts(decided = 0, window = 4096) {
     persist: () => undefined,
     place: () => undefined,
     clearTimer: () => undefined,
-    send: (to: NodeId, message: Message) => {
-      sent.push({ to, message });
-    },
   } as Partial<Env<Message, Entry, Options>> as Env<Message, Entry, Options>;
   const learner = new Learner(env, new CommandIndex(), new Configurations(window, ['n1', 'n2', 'n3']));
   for (let slot = 1; slot <= decided; slot++) learner.learn(valueAt(slot));
@@ -41,11 +35,9 @@ function parts(decided = 0, window = 4096) {
   const quorums = new Quorums({ q1: 2, q2: 2, grid: null, allAboard: false });
   return {
     env,
-    sent,
     clock,
     learner,
     acceptor: new Acceptor(env, learner),
-    catchUp: new CatchUp(env, learner),
     tally: new Tally(quorums, learner),
   };
 }
@@ -78,83 +70,6 @@ test('a page of a promise has at most 1,024 votes, and names the next page if th
   ]);
 });
 
-test('answer times are averaged, and start again after silence', () => {
-  const times = new ResponseTimes('n1');
-  times.answered('n2', 100);
-  times.answered('n2', 20);
-  times.alive('n2', 5);
-  expect(times.of('n2')).toBe(80);
-  times.silent('n2');
-  expect(times.of('n2')).toBe(Infinity);
-  times.alive('n2', 30);
-  expect([times.of('n1'), times.of('n2'), times.of('n3')]).toEqual([-1, 30, Infinity]);
-});
-
-test('a node that knows no more does not replace one that is ahead', () => {
-  const { catchUp } = parts(2);
-  catchUp.noteProgress('n3', 5);
-  catchUp.noteProgress('n2', 2);
-  expect(catchUp.ahead).toEqual({ from: 'n3', to: 5 });
-});
-
-test('only an answer that brought progress causes another question', () => {
-  const { catchUp, sent } = parts(2);
-  catchUp.answered('n2', 9, 2);
-  expect([sent, catchUp.ahead]).toEqual([[], { from: 'n2', to: 9 }]);
-  catchUp.answered('n2', 9, 1);
-  expect(sent).toEqual([{ to: 'n2', message: { type: 'learn', from: 3, most: 128 } }]);
-});
-
-test('gaps are asked for at once, and again only after progress or in the next period', () => {
-  const { catchUp, learner, sent } = parts(2);
-  for (const slot of [5, 7]) learner.learn(valueAt(slot));
-  expect(learner.gaps(2)).toEqual([3, 4]);
-  catchUp.noteProgress('n2', 7);
-  catchUp.noteProgress('n2', 8);
-  catchUp.answered('n2', 8, 2);
-  const gaps = [
-    [3, 4],
-    [6, 6],
-  ];
-  expect(sent).toEqual([{ to: 'n2', message: { type: 'learn', from: 3, most: 64, gaps } }]);
-  catchUp.tick();
-  catchUp.noteProgress('n2', 8);
-  expect(sent).toHaveLength(2);
-  for (const slot of [3, 4, 6]) learner.learn(valueAt(slot));
-  learner.advance();
-  catchUp.answered('n2', 7, 2);
-  learner.learn(valueAt(9));
-  catchUp.noteProgress('n2', 9);
-  expect(sent.slice(2)).toMatchObject([{ message: { gaps: [[8, 8]] } }]);
-});
-
-test.each([
-  [64, [3, 4, 6, 9]],
-  [3, [3, 4, 6]],
-])('an answer with room for %i values holds only the gaps that are decided here', (most, slots) => {
-  const { catchUp, sent } = parts(9);
-  catchUp.answer('n2', {
-    type: 'learn',
-    from: 3,
-    most,
-    gaps: [
-      [3, 4],
-      [6, 6],
-      [9, 11],
-    ],
-  });
-  expect(sent).toEqual([{ to: 'n2', message: { type: 'learnReply', decidedTo: 9, values: slots.map(valueAt) } }]);
-});
-
-test('a node is not ahead once everything that it reported is known', () => {
-  const { catchUp, learner } = parts(2);
-  catchUp.noteProgress('n2', 3);
-  learner.learn(valueAt(3));
-  learner.advance();
-  catchUp.tick();
-  expect(catchUp.ahead).toBeNull();
-});
-
 test('an acceptor is alive for the longest timeout after its answer, and this node always is', () => {
   const { env, clock } = parts();
   const detector = new FailureDetector(env, [150, 300], null);
@@ -178,11 +93,11 @@ test('a state covers all slots up to and including its own', () => {
   expect([...learner.index.slots.values()]).toEqual([6]);
 });
 
-test('a learner returns a limited number of values without a gap, and none that is forgotten', () => {
+test('a learner returns the committed values of some ranges, and none from a forgotten one on', () => {
   const { learner } = parts(6);
   learner.forget(2);
-  const slots = (first: number, limit: number) => learner.valuesFrom(first, limit).map(({ slot }) => slot);
-  expect([slots(3, 2), slots(5, 9), slots(2, 9)]).toEqual([[3, 4], [5, 6], []]);
+  const slots = (...ranges: [number, number][]) => [...learner.valuesIn(ranges)].map(({ slot }) => slot);
+  expect([slots([3, 4]), slots([3, 3], [5, 9]), slots([2, 9])]).toEqual([[3, 4], [3, 5, 6], []]);
 });
 
 test('a learner counts only accepts of the highest ballot, and of undecided slots', () => {

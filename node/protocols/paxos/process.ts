@@ -3,7 +3,7 @@
 // parts that are made before it.
 //
 // State              | Durable | Meaning
-// acceptor.promised  | yes     | the highest ballot promised; never below a ballot that this node began
+// acceptor.promised  | yes     | the highest ballot promised; on disk never below a ballot that this node began
 // acceptor.votes     | yes     | the latest acceptance in each slot
 // learner.decided    | yes     | as a vote, or as a `learned` record if the node voted for something else; the last few
 //                    |         | decisions may be missing on disk and are learned again
@@ -19,6 +19,7 @@
 
 import type { Command, Json, Machine, NodeId, Status } from '../../contract.ts';
 import { CommandIndex } from '../../kit/command-index.ts';
+import { reportLimit } from '../../kit/limits.ts';
 import { Acceptor } from './acceptor.ts';
 import { Candidacy } from './candidacy.ts';
 import { CatchUp } from './catch-up.ts';
@@ -84,7 +85,7 @@ export class Process implements Machine<Json, Entry> {
     this.proposer = new Proposer(this.learner, this.quorums, this.options);
     this.detector = new FailureDetector(env, timeoutMs, permanentLeader(leader));
     this.tally = new Tally(this.quorums, this.learner);
-    this.catchUp = new CatchUp(env, this.learner);
+    this.catchUp = new CatchUp(env, this.learner, this.detector.periodMs);
     this.membership = new Membership(this);
     this.mode = new MODES[leader.mode](this);
     this.scout = new Scout(this);
@@ -115,15 +116,17 @@ export class Process implements Machine<Json, Entry> {
       case 'gossip':
         return this.onGossip(from, message);
       case 'learn':
-        return this.compaction.onLearn(from, message);
+        if (this.compaction.onLearn(from, message)) this.commander.streams.byAcceptor.get(from)?.resume();
+        return;
       case 'learnReply':
         return this.onLearnReply(from, message);
       case 'state':
         return this.received(this.compaction.onState(from, message));
       case 'fetch':
+        this.membership.onFetch(from);
         return this.compaction.onFetch(from, message);
       case 'recovering':
-        this.membership.onJoinerProgress(from, message.decidedTo);
+        this.membership.onReport(from, message.decidedTo, false);
         return this.recovery.onRecovering(from, message, !this.mode.hasLeader);
       case 'recovered':
         return this.recovery.onRecovered(message);
@@ -132,6 +135,8 @@ export class Process implements Machine<Json, Entry> {
 
   timer(name: string): void {
     if (name === 'tick') this.tick();
+    else if (name === 'resend') this.commander.streams.onTimer();
+    else if (name === 'learn') this.catchUp.onTimer();
     else if (name === 'election') this.candidacy.campaign();
     else if (name === 'backOff' && this.mode.endBackOff?.() === true) this.candidacy.campaign();
   }
@@ -147,6 +152,7 @@ export class Process implements Machine<Json, Entry> {
   turn(): void {
     if (this.mode.wantsBallot?.() === true) this.candidacy.campaign();
     if (this.proposer.phase === 'established' && !this.proposeAll()) this.commander.announceDecided();
+    if (this.proposer.phase === 'established') this.commander.streams.resend();
     this.acceptor.flush(this.options.learners === 'broadcast' ? [...this.membership.others, this.env.self] : null);
     this.recovery.end();
     this.compaction.keepPace();
@@ -166,7 +172,7 @@ export class Process implements Machine<Json, Entry> {
     return {
       role: leads ? working : phase === 'preparing' ? 'candidate' : passive,
       leader: hasLeader ? this.detector.leader : null,
-      epoch: leads ? ballot : Math.max(this.acceptor.promised, this.detector.leaderBallot),
+      epoch: leads ? ballot : Math.max(this.candidacy.firmPromise, this.detector.leaderBallot),
       lastSlot: this.acceptor.lastSlot,
       commitSlot: this.learner.decidedTo,
       configurations: this.configurations.all,
@@ -211,7 +217,7 @@ export class Process implements Machine<Json, Entry> {
       this.endPhase1();
     } else if (phase === 'established' && this.candidacy.keepsBallot()) {
       if (this.scout.preparedMs <= overdueMs) this.scout.prepareMissing();
-      this.commander.repeat(overdueMs);
+      this.commander.tick(overdueMs);
       if (this.mode.hasLeader) this.commander.heartbeat();
     }
     this.mode.tick?.();
@@ -224,20 +230,15 @@ export class Process implements Machine<Json, Entry> {
   // Phase 1
 
   onPrepare(from: NodeId, { ballot, from: slot }: Prepare): void {
-    if (this.membership.isOutsider(from, slot - 1)) this.sendGossip(from);
+    if (this.membership.isOutsider(from, slot - 1)) this.membership.gossip([from], false);
     else if (this.candidacy.heardCandidate(from, ballot, slot)) this.acceptor.prepare(from, ballot, slot);
   }
 
   onPromise(from: NodeId, message: PromisePage): void {
-    if (
-      message.ballot === this.proposer.ballot &&
-      this.proposer.isBehind(message) &&
-      this.compaction.transfer.arriving === null
-    )
-      this.catchUp.ask(from);
+    if (message.ballot === this.proposer.ballot && this.proposer.isBehind(message)) this.catchUp.ask(from);
     if (!this.proposer.promised(from, message)) return;
     for (const vote of message.votes) this.learner.noteReturn(vote);
-    if (from !== this.env.self) this.commander.responseTimes.answered(from, this.env.now() - this.scout.preparedMs);
+    if (from !== this.env.self) this.commander.streams.to(from).measured(this.env.now() - this.scout.preparedMs);
     this.decide(message.votes.filter((vote) => vote.ballot === null));
     if (message.next !== null) this.scout.prepare(from);
     else this.endPhase1();
@@ -252,6 +253,7 @@ export class Process implements Machine<Json, Entry> {
 
   establish(): void {
     this.proposer.establish();
+    this.commander.streams.beginBallot();
     if (this.mode.hasLeader) {
       this.detector.lead(this.proposer.ballot, this.membership.others);
       this.commander.takeOver();
@@ -273,26 +275,28 @@ export class Process implements Machine<Json, Entry> {
       some ||= proposed.length > 0;
       more = decided.length > 0;
     }
+    if (some && this.proposer.isWindowFull) reportLimit(this.env, 'window');
     return some;
   }
 
-  onPropose(from: NodeId, { ballot, decidedTo, values }: Propose): void {
+  onPropose(from: NodeId, { ballot, decidedTo, values, resentMs }: Propose): void {
     this.candidacy.heardProposal(from, ballot, decidedTo);
     // Values too far ahead may become acceptable once the decisions in this message are applied.
     if (values.some(({ slot }) => !this.configurations.isOpen(slot, this.learner.decidedTo)))
       this.decideVotes(ballot, decidedTo);
-    if (!this.acceptor.propose(from, ballot, values)) return;
+    if (!this.acceptor.propose(from, ballot, values, resentMs)) return;
     this.decideVotes(ballot, decidedTo);
-    this.catchUp.noteProgress(from, decidedTo);
+    this.catchUp.noteProgress(from, decidedTo, true);
   }
 
   onAccept(from: NodeId, message: Accept): void {
     if (message.ballot === this.proposer.ballot) {
       this.detector.answered(from);
-      this.commander.noteTime(from, message);
+      this.commander.streams.onAccept(from, message);
     } else if (this.options.learners === 'broadcast') this.learnFrom(from, message);
     const chosen = this.proposer.accepted(from, message);
     if (chosen.length === 0) return;
+    this.proposer.timeChosen(chosen, this.env.now(), this.detector.periodMs);
     this.mode.onChosen?.();
     this.recovery.noteReturnsChosen(chosen);
     this.decide(chosen);
@@ -364,10 +368,11 @@ export class Process implements Machine<Json, Entry> {
     if (message.type === 'heartbeatReply') {
       if (message.ballot === this.proposer.ballot) {
         this.detector.answered(from);
-        this.commander.heartbeatAnswered(from);
+        this.commander.heartbeatAnswered(from, message.decidedTo);
       }
-      this.membership.onJoinerProgress(from, message.decidedTo);
+      this.membership.onReport(from, message.decidedTo, true);
     } else {
+      this.candidacy.withdrawFor(from, message.ballot);
       if (message.type === 'heartbeat' && message.ballot < this.acceptor.promised)
         this.acceptor.refuse(from, message.ballot);
       else this.candidacy.heardProposer(from, message.ballot, message.decidedTo);
@@ -375,23 +380,19 @@ export class Process implements Machine<Json, Entry> {
       if (message.type === 'heartbeat' && this.acceptor.recovery === null)
         this.env.send(from, { type: 'heartbeatReply', ballot: message.ballot, decidedTo: this.learner.decidedTo });
     }
-    this.catchUp.noteProgress(from, message.decidedTo);
+    this.catchUp.noteProgress(from, message.decidedTo, message.type === 'heartbeat');
   }
 
-  onGossip(from: NodeId, { decidedTo, asks }: Gossip): void {
+  onGossip(from: NodeId, { decidedTo, asks, recovering }: Gossip): void {
     this.catchUp.noteProgress(from, decidedTo);
-    this.membership.onJoinerProgress(from, decidedTo);
-    if ((asks && !this.membership.isMember) || this.membership.isOutsider(from, decidedTo)) this.sendGossip(from);
+    this.membership.onReport(from, decidedTo, recovering !== true);
+    if (asks || this.membership.isOutsider(from, decidedTo)) this.membership.gossip([from], false);
   }
 
-  sendGossip(to: NodeId): void {
-    this.env.send(to, { type: 'gossip', decidedTo: this.learner.decidedTo, asks: false });
-  }
-
-  onLearnReply(from: NodeId, { decidedTo, values }: LearnReply): void {
-    const before = this.learner.decidedTo;
-    this.decide(values);
-    this.catchUp.answered(from, decidedTo, before);
+  onLearnReply(from: NodeId, message: LearnReply): void {
+    const isUseful = message.values.some(({ slot }) => !this.learner.has(slot));
+    this.decide(message.values);
+    this.catchUp.answered(from, message, isUseful);
   }
 
   received(installed: Installed | null): void {
@@ -400,6 +401,7 @@ export class Process implements Machine<Json, Entry> {
     this.env.checkpoint(this.compaction.shortLog(installed.state, installed.at));
     this.advance();
     if (this.proposer.phase === 'preparing') this.scout.prepareOthers();
+    this.catchUp.resume();
   }
 
   install(installed: Installed): void {

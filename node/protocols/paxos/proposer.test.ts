@@ -170,31 +170,19 @@ describe('phase 2', () => {
       subject.accepted(from, { type: 'accept', ballot, slots: [[1, 1]] }).length;
     expect([accept('n1'), accept('n2'), accept('n2'), accept('n3', 1024), accept('n4')]).toEqual([0, 0, 0, 0, 1]);
   });
-
-  test('sends again what an acceptor has not accepted, once it is overdue', () => {
-    const subject = established();
-    subject.enqueue(command(1));
-    subject.nextProposals(100);
-    subject.accepted('n2', { type: 'accept', ballot: 2048, slots: [[1, 1]] });
-    expect([
-      subject.overdue('n3', 99).length,
-      subject.overdue('n2', 100).length,
-      subject.overdue('n3', 100).length,
-    ]).toEqual([0, 0, 1]);
-    subject.resent(100, 150);
-    expect(subject.overdue('n3', 100)).toEqual([]);
-  });
 });
 
 test('the congestion window halves while values are late, and grows back to the window', () => {
   const subject = established({ window: 128 });
   for (let number = 1; number <= 200; number++) subject.enqueue(command(number));
   const { proposed } = subject.nextProposals(0);
+  expect(subject.isWindowFull).toBe(true);
   const after = (atMs: number) => {
-    subject.resent(atMs - 75, atMs);
-    return subject.congestionWindow;
+    subject.adjustWindow(atMs, 50);
+    return subject.congestion.size;
   };
   expect([50, 100, 200, 300].map(after)).toEqual([128, 64, 32, 32]);
+  expect(subject.isWindowFull).toBe(false);
   for (const value of proposed) {
     subject.settle(value);
     subject.learner.learn(value);

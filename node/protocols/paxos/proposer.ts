@@ -8,6 +8,7 @@
 //   idle ──begin──▶ preparing ──phase-1 quorum──▶ established ──a higher ballot──▶ lost ──begin──▶ …
 
 import type { Command, CommandId, NodeId } from '../../contract.ts';
+import { CongestionWindow } from './congestion-window.ts';
 import type { Learner } from './learner.ts';
 import type { Accept, PromisePage } from './messages.ts';
 import { Promises } from './promises.ts';
@@ -15,22 +16,19 @@ import type { Quorums } from './quorums.ts';
 import type { Configuration, Proposal } from './values.ts';
 import { sameValue, valueOf } from './values.ts';
 
-/** `sinceMs` is when the value was first proposed in this ballot, `sentMs` when it was last sent. */
-type Flight = { readonly value: Proposal; readonly voters: Set<NodeId>; readonly sinceMs: number; sentMs: number };
+/** `sinceMs` is when the value was first proposed in this ballot, `lateMs` when it last counted as late. */
+type Flight = { readonly value: Proposal; readonly voters: Set<NodeId>; readonly sinceMs: number; lateMs: number };
 /** `decided` means that phase 1 has shown the value to be decided. */
 type Next = { readonly value: Proposal; readonly decided: boolean };
 export type NextProposals = { readonly proposed: readonly Proposal[]; readonly decided: readonly Proposal[] };
 
 /** Commands that may wait for a slot; further ones are refused. */
 const MAX_QUEUED = 8192;
-const LEAST_WINDOW = 32;
 
 export class Proposer {
   readonly learner: Learner;
   readonly quorums: Quorums;
-  readonly window: number;
-  /** How many values may be in flight now: fewer than `window` after a quorum has not answered in time. */
-  congestionWindow: number;
+  readonly congestion: CongestionWindow;
   readonly bypass: boolean;
   phase: 'idle' | 'preparing' | 'established' | 'lost' = 'idle';
   ballot = 0;
@@ -60,8 +58,7 @@ export class Proposer {
   constructor(learner: Learner, quorums: Quorums, limits: { readonly window: number; readonly phase1Bypass: boolean }) {
     this.learner = learner;
     this.quorums = quorums;
-    this.window = limits.window;
-    this.congestionWindow = limits.window;
+    this.congestion = new CongestionWindow(limits.window);
     this.bypass = limits.phase1Bypass;
   }
 
@@ -169,12 +166,12 @@ export class Proposer {
   nextProposals(nowMs: number): NextProposals {
     const proposed: Proposal[] = [];
     const decided: Proposal[] = [];
-    while (this.inFlight.size < this.congestionWindow) {
+    while (this.inFlight.size < this.congestion.size) {
       const next = this.nextValue();
       if (next === null) break;
       if (next.decided) decided.push(next.value);
       else {
-        this.inFlight.set(next.value.slot, { value: next.value, voters: new Set(), sinceMs: nowMs, sentMs: nowMs });
+        this.inFlight.set(next.value.slot, { value: next.value, voters: new Set(), sinceMs: nowMs, lateMs: nowMs });
         proposed.push(next.value);
       }
     }
@@ -300,29 +297,31 @@ export class Proposer {
     return commands;
   }
 
-  /**
-   * Values proposed before a time that this acceptor has not accepted, oldest first. None while the oldest is on its
-   * way again: nothing after it can be committed without it.
-   */
-  overdue(acceptor: NodeId, sentBeforeMs: number): readonly Proposal[] {
-    const values: Proposal[] = [];
-    for (const { value, voters, sinceMs, sentMs } of this.inFlight.values()) {
-      if (voters.has(acceptor) || !this.learner.configurations.at(value.slot).members.includes(acceptor)) continue;
-      if ((values.length === 0 ? sentMs : sinceMs) > sentBeforeMs) break;
-      values.push(value);
-    }
-    return values;
+  /** Called with the result of `accepted`, before the values are settled. */
+  timeChosen(values: readonly Proposal[], nowMs: number, periodMs: number): void {
+    for (const { slot } of values)
+      this.congestion.chosen(nowMs - (this.inFlight.get(slot)?.sinceMs ?? nowMs), periodMs);
   }
 
-  /** Called once a period. Halves the congestion window if many values are late, and lets it grow otherwise. */
-  resent(sentBeforeMs: number, nowMs: number): void {
-    const late = [...this.inFlight.values()].filter(({ sentMs }) => sentMs <= sentBeforeMs);
-    for (const flight of late) flight.sentMs = nowMs;
-    const { congestionWindow: before } = this;
-    // Single late values were lost by chance, and say nothing about what the links carry.
-    const isCongested = 4 * late.length > this.inFlight.size;
-    const next = isCongested ? Math.max(LEAST_WINDOW, Math.floor(before / 2)) : Math.ceil(before * 1.25);
-    this.congestionWindow = Math.min(this.window, next);
+  /** Called once per period. */
+  adjustWindow(nowMs: number, periodMs: number): void {
+    const overdueMs = nowMs - this.congestion.lateMs(periodMs);
+    const late = [...this.inFlight.values()].filter(({ lateMs }) => lateMs <= overdueMs);
+    for (const flight of late) flight.lateMs = nowMs;
+    this.congestion.adjust(late.length, this.inFlight.size);
+  }
+
+  /** Whether commands wait because of the option `window`, and not because of congestion or a change of members. */
+  get isWindowFull(): boolean {
+    const { decidedTo, configurations } = this.learner;
+    const { size, limit } = this.congestion;
+    return (
+      this.queue.length > 0 &&
+      size === limit &&
+      configurations.latest.settled &&
+      this.fillTo <= decidedTo &&
+      this.nextSlot > decidedTo + limit
+    );
   }
 
   /** When the oldest value in flight was first proposed; null if there is none. */

@@ -78,8 +78,7 @@ export class AnyProposer implements LeaderMode {
   tick(): void {
     const { isMember, others, change } = this.membership;
     if (!isMember) return;
-    if (others.length > 0)
-      this.env.send(others, { type: 'gossip', decidedTo: this.learner.decidedTo, asks: change !== null });
+    this.membership.gossip(others, change !== null);
     this.watchStuckSlots();
   }
 
