@@ -1,4 +1,4 @@
-// The messages with entries that a follower has not acknowledged, and which of them are lost. As in RACK-TLP (RFC 8985):
+// The unacknowledged messages to one follower, and which of them are lost. As in RACK-TLP (RFC 8985):
 //
 //   overtaken   A later message has arrived, and this one has had a round trip and a margin for reordering. It is lost.
 //   timeout     Nothing later has arrived. Only the oldest message is sent again, ever more rarely: the others may just

@@ -1,7 +1,7 @@
 // A leader's knowledge of one follower, and what to send it next. A new leader probes: it sends one message at a time
-// from a guessed nextIndex until one is accepted. Then it pipelines: nextIndex runs ahead of the acknowledgements within
-// a window (window.ts), and only what is lost is sent again (flight.ts). matchIndex never falls and nextIndex stays
-// above it, in whatever order replies arrive.
+// from a guessed nextIndex until one is accepted. Then it pipelines: nextIndex runs ahead of the acknowledgements
+// within a window (window.ts), and only what is lost is sent again (flight.ts). matchIndex never falls and nextIndex
+// stays above it, in whatever order replies arrive.
 
 import { RoundTrip } from '../../kit/round-trip.ts';
 import { covers, Flight, type Sent } from './flight.ts';
