@@ -5,7 +5,6 @@ import { DEFAULT_TIMEOUT_MS, resolveTimeoutMs } from '../../kit/election-timeout
 import { largestRoundTripMs, roundTripMs, withGroupCommit } from '../../kit/latency.ts';
 import { Problems, type Resolved } from '../../kit/problems.ts';
 import { majorityOf } from '../../kit/quorum.ts';
-import { MIN_BATCH_BYTES } from './window.ts';
 
 export type Options = {
   /**
@@ -64,6 +63,8 @@ export const DEFAULTS: Options = {
 const READS: readonly Options['reads'][] = ['log', 'index', 'lease'];
 const MEMBERSHIP: readonly Options['membership'][] = ['joint', 'single'];
 
+/** About one datagram. */
+const MIN_WINDOW_BYTES = 1_024;
 const MIN_AUTO_WINDOW_BYTES = 2 ** 20;
 /** Room for bursts, and for a backlog to shrink. */
 const WINDOW_HEADROOM = 4;
@@ -163,8 +164,8 @@ function resolveWindow(given: Options['windowBytes'], facts: Facts, problems: Pr
   const neededBytes = Math.ceil(commands * (commandBytes + ENTRY_BYTES));
   const automatic = Math.max(MIN_AUTO_WINDOW_BYTES, WINDOW_HEADROOM * neededBytes);
   if (given === 'auto') return automatic;
-  if (!Number.isSafeInteger(given) || given < MIN_BATCH_BYTES) {
-    problems.wrong('windowBytes', `auto or a number of bytes from ${MIN_BATCH_BYTES} on`, given);
+  if (!Number.isSafeInteger(given) || given < MIN_WINDOW_BYTES) {
+    problems.wrong('windowBytes', `auto or a number of bytes from ${MIN_WINDOW_BYTES} on`, given);
     return automatic;
   }
   if (given < neededBytes)
