@@ -275,6 +275,8 @@ export type Election = {
    * timeout.
    */
   readonly preVote: boolean;
+  /** True: a node refuses until its own timeout has expired. */
+  readonly sticky?: boolean;
   /**
    * True: every candidate has its own ballots, and a higher one takes over the votes of a lower one. False: a node
    * votes once per term.

@@ -9,7 +9,7 @@ const SIGNATURE = { node: 'n1', key: '', root: '', signature: '' };
 const TIMEOUT_MS = 1_000;
 
 /** A backup of three nodes with five entries of view 2 from n1, of which the third is a signature. */
-function backup() {
+function backup({ mostSent = Infinity, leaderStickiness = true } = {}) {
   const sent: ConsensusMessage[] = [];
   let nowMs = 0;
   const consensus = new Consensus(
@@ -18,6 +18,7 @@ function backup() {
       now: () => nowMs,
       random: () => 0,
       send: (_to, message) => sent.push(message),
+      roomTo: () => (sent.length < mostSent ? Infinity : 0),
       bytesOf: () => 100,
       verifies: () => true,
       committed: () => undefined,
@@ -30,7 +31,7 @@ function backup() {
       checkQuorum: true,
       mostBytes: 10_000,
       firstBatch: 10,
-      mostMessages: 2,
+      leaderStickiness,
     },
   );
   consensus.configure(0, ['n1', 'n2', 'n3']);
@@ -67,14 +68,26 @@ test('a backup that asks whether it may campaign keeps what it told the primary 
   expect(sent.at(-1)).toEqual({ type: 'appendEntriesResponse', term: 2, index: 6, success: true });
 });
 
+test('a backup refuses a pre-vote while it knows a primary, unless leaderStickiness is off', () => {
+  const grants = (leaderStickiness: boolean, silentMs: number) => {
+    const { consensus, sent, wait } = backup({ leaderStickiness });
+    wait(silentMs);
+    consensus.receive('n3', { type: 'requestPreVote', term: 2, lastCommittable: 3, termOfLastCommittable: 2 });
+    return sent.at(-1);
+  };
+  expect([grants(true, 0), grants(true, TIMEOUT_MS), grants(false, 0)]).toMatchObject(
+    [false, true, true].map((voteGranted) => ({ type: 'requestPreVoteResponse', voteGranted })),
+  );
+});
+
 test('who hears of a new view drops what is not signed', () => {
   const { consensus } = backup();
   consensus.receive('n3', { type: 'requestVote', term: 3, lastCommittable: 0, termOfLastCommittable: 0 });
   expect(consensus.ledger.lastIndex).toBe(3);
 });
 
-test('one who is far behind gets no more messages at once than allowed', () => {
-  const { consensus, sent, append, entry } = backup();
+test('one who is far behind gets no more messages than the host has room for', () => {
+  const { consensus, sent, append, entry } = backup({ mostSent: 2 });
   append(
     5,
     Array.from({ length: 50 }, () => entry),

@@ -23,13 +23,11 @@ import type {
   RequestVote,
   RequestVoteResponse,
 } from './messages.ts';
+import { type Peer, successorAmong } from './peers.ts';
 import { Retirement } from './retirement.ts';
 
 /** A timer that fires this little before its time is on time: clocks round. */
 export const CLOCK_RESOLUTION_MS = 0.01;
-
-/** What the primary knows of another node. */
-type Peer = { sentIndex: number; matchIndex: number; heardMs: number };
 
 export class Consensus {
   readonly host: ConsensusHost;
@@ -202,38 +200,36 @@ export class Consensus {
     const { lastIndex } = this.ledger;
     let start = first;
     let end: number;
-    let room = this.settings.mostMessages ?? Infinity;
     do {
-      end = this.endOfBatch(start);
+      const room = start > lastIndex ? Infinity : this.host.roomTo(to);
+      if (room === 0) return;
+      end = this.endOfBatch(start, Math.min(room, this.settings.mostBytes));
       this.sendRange(to, start - 1, end);
       start = Math.min(end + 1, lastIndex);
-    } while (end < lastIndex && --room > 0);
+    } while (end < lastIndex);
   }
 
   /** A message carries entries of one view only, so its header says the view of each. */
-  endOfBatch(start: number): number {
-    const { ledger, settings, batches, host } = this;
+  endOfBatch(start: number, mostBytes: number): number {
+    const { ledger, batches, host } = this;
     const last = Math.min(start + batches.most - 1, ledger.endOfTermAt(start));
-    if (last <= start) return last;
-    const { entries } = ledger.entries.slice(start, settings.mostBytes, (entry) => host.bytesOf(entry));
+    if (last < start) return last;
+    const { entries } = ledger.entries.slice(start, mostBytes, (entry) => host.bytesOf(entry));
     return Math.min(last, start + entries.length - 1);
   }
 
   sendRange(to: NodeId, prevIndex: number, index: number): void {
-    const { ledger, view, peers } = this;
     // A node that has left for good sends no heartbeats.
     if (this.isRetiredCommitted && prevIndex + 1 >= index) return;
-    this.host.send(to, {
-      type: 'appendEntries',
-      term: view,
-      prevIndex,
-      prevTerm: ledger.termAt(prevIndex),
-      index,
-      termOfIndex: ledger.termAt(index),
-      leaderCommit: ledger.commitIndex,
-    });
-    const peer = peers.get(to);
+    this.host.send(to, this.appendEntriesOf(prevIndex, index));
+    const peer = this.peers.get(to);
     if (peer !== undefined) peer.sentIndex = index;
+  }
+
+  appendEntriesOf(prevIndex: number, index: number): AppendEntries {
+    const { ledger, view: term } = this;
+    const [prevTerm, termOfIndex] = [ledger.termAt(prevIndex), ledger.termAt(index)];
+    return { type: 'appendEntries', term, prevIndex, prevTerm, index, termOfIndex, leaderCommit: ledger.commitIndex };
   }
 
   appendEntriesResponse(from: NodeId, { term, index, success }: AppendEntriesResponse): void {
@@ -281,8 +277,7 @@ export class Consensus {
       return this.refuse(from, ledger.termAt(match), match);
     }
     // Only now is it sure that the sender leads in this view.
-    this.restartElectionTimeout();
-    this.leader = from;
+    this.follow(from);
     if (prevIndex < ledger.commitIndex) return;
     for (let next = prevIndex + 1; next <= index; next++) {
       if (next <= ledger.lastIndex) {
@@ -298,6 +293,12 @@ export class Consensus {
     }
     this.commitUpTo(Math.min(message.leaderCommit, index));
     this.host.send(from, { type: 'appendEntriesResponse', term: this.view, index, success: true });
+  }
+
+  follow(primary: NodeId): void {
+    if (this.role === 'PreVoteCandidate') this.role = 'Follower';
+    this.restartElectionTimeout();
+    this.leader = primary;
   }
 
   refuse(to: NodeId, term: number, index: number): void {
@@ -363,12 +364,19 @@ export class Consensus {
     const ownTerm = ledger.termAt(own);
     const isUpToDate = termOfLastCommittable > ownTerm || (termOfLastCommittable === ownTerm && lastCommittable >= own);
     const isFree = this.leader === null && (this.votedFor === null || this.votedFor === from);
-    const voteGranted = isUpToDate && (!isReal || isFree);
+    const voteGranted = isUpToDate && (isReal ? isFree : !this.hasLivePrimary);
     if (voteGranted && isReal) {
       this.restartElectionTimeout();
       this.votedFor = from;
     }
     return answer(voteGranted);
+  }
+
+  /** The timeout is checked here too, because a node that does not tick never forgets its primary. */
+  get hasLivePrimary(): boolean {
+    const { leaderStickiness, electionTimeoutMs } = this.settings;
+    const isTimedOut = !this.isLeader && this.host.now() - this.sinceMs >= electionTimeoutMs;
+    return leaderStickiness && this.leader !== null && !isTimedOut;
   }
 
   requestVoteResponse(from: NodeId, { type, term, voteGranted }: RequestVoteResponse): void {
@@ -426,14 +434,9 @@ export class Consensus {
 
   // Handing over
 
-  /** Asks the node with the longest ledger to campaign. Among equal ones, the latest configuration decides. */
   nominateSuccessor(): void {
-    const { peers, configurations, host, view } = this;
-    const latestOf = (id: NodeId) => configurations.active.findLast(({ nodes }) => nodes.includes(id))?.index ?? 0;
-    const [successor] = [...peers].sort(
-      ([a, { matchIndex: x }], [b, { matchIndex: y }]) => y - x || latestOf(b) - latestOf(a),
-    );
-    if (successor !== undefined) host.send(successor[0], { type: 'proposeRequestVote', term: view });
+    const successor = successorAmong(this.peers, this.configurations);
+    if (successor !== undefined) this.host.send(successor, { type: 'proposeRequestVote', term: this.view });
   }
 
   proposeRequestVote({ term }: ProposeRequestVote): void {

@@ -11,6 +11,8 @@ export interface ConsensusHost {
   random(): number;
   /** Sends a message. To appendEntries, the host adds the entries. */
   send(to: NodeId, message: ConsensusMessage): void;
+  /** The most bytes of entries that the next message to this node may have; 0 if entries have to wait. */
+  roomTo(to: NodeId): number;
   bytesOf(entry: Entry): number;
   /** Whether the signature of the entry that is about to be appended is right. */
   verifies(entry: Entry): boolean;
@@ -23,11 +25,11 @@ export type Settings = {
   readonly messageTimeoutMs: number;
   readonly electionTimeoutMs: number;
   readonly preVote: boolean;
+  /** Whether a node that knows a primary refuses pre-votes too. */
+  readonly leaderStickiness: boolean;
   readonly checkQuorum: boolean;
   /** The most bytes of entries in one message. */
   readonly mostBytes: number;
   /** How many entries to expect in a message at the start. */
   readonly firstBatch: number;
-  /** How many messages leave for one node at a time; absent: all that it lacks. */
-  readonly mostMessages?: number;
 };

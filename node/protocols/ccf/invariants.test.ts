@@ -14,12 +14,21 @@ function primary(): Consensus {
       now: () => 0,
       random: () => 0,
       send: () => undefined,
+      roomTo: () => Infinity,
       bytesOf: () => 100,
       verifies: () => true,
       committed: () => undefined,
       rolledBack: () => undefined,
     },
-    { messageTimeoutMs: 10, electionTimeoutMs: 100, preVote: false, checkQuorum: true, mostBytes: 1e4, firstBatch: 10 },
+    {
+      messageTimeoutMs: 10,
+      electionTimeoutMs: 100,
+      preVote: false,
+      leaderStickiness: true,
+      checkQuorum: true,
+      mostBytes: 1e4,
+      firstBatch: 10,
+    },
   );
   node.startNetwork();
   node.replicate({ term: 2, command: null, nodes: ['n1', 'n2'] });

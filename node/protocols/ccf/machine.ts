@@ -4,13 +4,16 @@
 import { assert } from '../../assert.ts';
 import type { Command, CommandId, Env, Json, Machine, NodeId, Reconfigure, Route, Status } from '../../contract.ts';
 import { CommandIndex } from '../../kit/command-index.ts';
+import { reportLimit } from '../../kit/limits.ts';
 import { CLOCK_RESOLUTION_MS, Consensus } from './consensus.ts';
 import type { ConsensusHost } from './host.ts';
 import { Invariants } from './invariants.ts';
+import { Membership } from './membership.ts';
 import { type ConsensusMessage, type Entry, readMessage } from './messages.ts';
 import { type Options, settingsOf, timeOf } from './options.ts';
 import { type Identity, isSignatureOf, newIdentity, signatureOf } from './signing.ts';
 import { receiptOf, statusOf, transactionIdOf } from './transactions.ts';
+import { Transport } from './transport.ts';
 
 /** Room for the fields around the entries of a message. */
 const ENVELOPE_BYTES = 512;
@@ -18,13 +21,13 @@ const ENVELOPE_BYTES = 512;
 export class CcfNode implements Machine<Json, never>, ConsensusHost {
   readonly env: Env<Json, never, Options>;
   readonly consensus: Consensus;
+  readonly transport: Transport;
+  readonly membership: Membership;
   readonly identity: Identity;
   readonly mostBytes: number;
   readonly invariants = new Invariants();
   /** The first key with which each node has signed: a process keeps its key. */
   keys = new Map<NodeId, string>();
-  /** Nodes that have asked to join, and are no members yet. */
-  pending = new Set<NodeId>();
   uncommitted = new CommandIndex();
   /** Nodes that a committed configuration has removed, until an entry says that all know. */
   departed = new Set<NodeId>();
@@ -43,6 +46,8 @@ export class CcfNode implements Machine<Json, never>, ConsensusHost {
     this.mostBytes = env.maxMessageBytes - ENVELOPE_BYTES;
     this.identity = newIdentity(() => env.random());
     this.consensus = new Consensus(this, settingsOf(env.options, this.mostBytes));
+    this.transport = new Transport(env, this.consensus);
+    this.membership = new Membership(env, this.consensus);
   }
 
   // The consensus asks
@@ -60,11 +65,11 @@ export class CcfNode implements Machine<Json, never>, ConsensusHost {
   }
 
   send(to: NodeId, message: ConsensusMessage): void {
-    if (message.type !== 'appendEntries') return this.env.send(to, message);
-    return this.env.send(to, {
-      ...message,
-      entries: this.consensus.ledger.all.slice(message.prevIndex, message.index),
-    });
+    this.transport.send(to, message);
+  }
+
+  roomTo(to: NodeId): number {
+    return this.transport.streamTo(to).room();
   }
 
   bytesOf(entry: Entry): number {
@@ -114,7 +119,7 @@ export class CcfNode implements Machine<Json, never>, ConsensusHost {
   start(): void {
     const { env, consensus } = this;
     if (env.joining) {
-      this.askToJoin();
+      this.membership.askToJoin();
       return;
     }
     consensus.configure(0, env.members);
@@ -126,24 +131,28 @@ export class CcfNode implements Machine<Json, never>, ConsensusHost {
   message(from: NodeId, json: Json): void {
     const message = readMessage(json);
     if (message === null) return;
-    if (message.type === 'join') this.admit(from);
+    this.membership.heardMs.set(from, this.env.now());
+    if (message.type === 'join') this.membership.admit(from);
+    else if (message.type === 'joinResponse') this.membership.contact = from;
     else if (message.type === 'removable') this.isRemovable = true;
     else if (message.type === 'appendEntries') {
-      const { entries, ...header } = message;
-      this.consensus.receive(from, header, entries);
+      this.transport.onAppendEntries(from, message);
       this.placeFrom(message.prevIndex + 1);
-    } else if (message.type !== 'joinResponse') this.consensus.receive(from, message);
+    } else if (message.type === 'appendEntriesResponse') this.transport.onResponse(from, message);
+    else if (message.type === 'held') this.transport.onHeld(from, message);
+    else this.consensus.receive(from, message);
   }
 
   timer(name: string): void {
     const { consensus, env } = this;
-    if (name === 'join') this.askToJoin();
+    if (name === 'join') this.membership.askToJoin();
     else if (name === 'signature') {
       if (!consensus.isLeader) return;
       env.setTimer('signature', timeOf(env.options, 'ledger_signatures.delay'));
       if (consensus.ledger.lastIndex > this.signedTo) this.sign();
     } else {
       consensus.tick();
+      this.transport.tick();
       // The pinned leader asks again until the others have started.
       if (env.options.leader === env.self && consensus.view < 10 && consensus.ledger.lastIndex === 0)
         if (!consensus.isLeader && consensus.leader === null) consensus.becomeCandidate();
@@ -163,13 +172,12 @@ export class CcfNode implements Machine<Json, never>, ConsensusHost {
       if (this.uncommitted.has(command.id)) continue;
       const { ledger } = consensus;
       const nodes = command.op.type === 'reconfigure' ? this.membersAfter(command.op) : undefined;
-      if (nodes === 'malformed' || nodes === 'busy') env.reject(command.id, nodes);
-      else if (
-        ledger.lastIndex - ledger.commitIndex >= env.options['consensus.max_uncommitted_tx_count'] ||
-        env.sizeOf({ command }) > this.mostBytes
-      )
+      if (typeof nodes === 'string') env.reject(command.id, nodes);
+      else if (env.sizeOf({ command }) > this.mostBytes) env.reject(command.id, 'busy');
+      else if (ledger.lastIndex - ledger.commitIndex >= env.options['consensus.max_uncommitted_tx_count']) {
+        reportLimit(env, 'consensus.max_uncommitted_tx_count');
         env.reject(command.id, 'busy');
-      else this.append({ term: consensus.view, command, ...(nodes === undefined ? {} : { nodes }) });
+      } else this.append({ term: consensus.view, command, ...(nodes === undefined ? {} : { nodes }) });
     }
     if (consensus.ledger.lastIndex - this.signedTo >= env.options['ledger_signatures.tx_count']) this.sign();
   }
@@ -255,7 +263,7 @@ export class CcfNode implements Machine<Json, never>, ConsensusHost {
             { seqno: matchIndex, last_received_ms: Math.round(nowMs - heardMs) },
           ]),
         ),
-        pending: [...this.pending],
+        pending: [...this.membership.pending],
         refused_signatures: this.refusedSignatures,
       },
     };
@@ -305,28 +313,9 @@ export class CcfNode implements Machine<Json, never>, ConsensusHost {
   // Membership
 
   /** The members after this change. A node that nobody needs any more may be removed once more, and is deleted then. */
-  membersAfter({ add, remove }: Reconfigure): readonly NodeId[] | 'busy' | 'malformed' | undefined {
-    const { latest } = this.consensus.configurations;
-    if (add.length === 0 && remove.every((id) => this.removable.has(id))) return undefined;
-    const next = [...latest.filter((id) => !remove.includes(id)), ...add];
-    if (next.length === 0 || add.some((id) => latest.includes(id)) || remove.some((id) => !latest.includes(id)))
-      return 'malformed';
-    return add.every((id) => this.pending.has(id)) ? next : 'busy';
-  }
-
-  /** A new node is PENDING until a reconfiguration makes it TRUSTED. */
-  admit(from: NodeId): void {
-    if (!this.consensus.isLeader) return;
-    const isMember = this.consensus.configurations.latest.includes(from);
-    if (!isMember) this.pending.add(from);
-    this.env.send(from, { type: 'joinResponse', status: isMember ? 'TRUSTED' : 'PENDING' });
-  }
-
-  askToJoin(): void {
-    const { env, consensus } = this;
-    if (consensus.configurations.active.length > 0) return;
-    env.send(env.members, { type: 'join' });
-    env.setTimer('join', timeOf(env.options, 'consensus.message_timeout'));
+  membersAfter(change: Reconfigure): ReturnType<Membership['membersAfter']> | undefined {
+    const isDeletion = change.add.length === 0 && change.remove.every((id) => this.removable.has(id));
+    return isDeletion ? undefined : this.membership.membersAfter(change);
   }
 
   setTick(): void {

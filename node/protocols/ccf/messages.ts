@@ -1,6 +1,7 @@
 // The messages of CCF's nodes. `term` is the sender's view.
 //
 //   appendEntries          primary → backups     the entries after `prevIndex` up to `index`, all of one view
+//   held                   backup → primary      an appendEntries has arrived after a gap, and waits (streams.ts)
 //   requestPreVote         candidate → nodes     would you vote for me in the next view?
 //   requestVote            candidate → nodes     vote for me in this one
 //   proposeRequestVote     primary → its successor
@@ -79,10 +80,16 @@ export type Join =
   | { readonly type: 'removable' }
   | { readonly type: 'joinResponse'; readonly status: 'PENDING' | 'TRUSTED' };
 /** As it travels: the host adds the entries when the message leaves. */
-export type Message =
-  | (AppendEntries & { readonly entries: readonly Entry[] })
-  | Exclude<ConsensusMessage, AppendEntries>
-  | Join;
+export type FullAppendEntries = AppendEntries & { readonly entries: readonly Entry[] };
+/** `prevIndex` and `index` are those of the message, and `lastIndex` is where the sender's ledger ends. */
+export type Held = {
+  readonly type: 'held';
+  readonly term: number;
+  readonly prevIndex: number;
+  readonly index: number;
+  readonly lastIndex: number;
+};
+export type Message = FullAppendEntries | Exclude<ConsensusMessage, AppendEntries> | Held | Join;
 
 const isEntry = form({
   command: orNull(isCommand),
@@ -105,6 +112,7 @@ function areEntries(fields: Fields): boolean {
 export const readMessage = readerByType<Message>({
   appendEntries: form({ term: isNatural, prevTerm: isNatural, leaderCommit: isNatural }, areEntries),
   appendEntriesResponse: form({ term: isNatural, index: isNatural, success: isBoolean }),
+  held: form({ term: isNatural, prevIndex: isNatural, index: isNatural, lastIndex: isNatural }),
   requestVote: isRequest,
   requestPreVote: isRequest,
   requestVoteResponse: isVote,

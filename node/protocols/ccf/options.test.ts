@@ -18,14 +18,33 @@ test('the election timeout is ten message timeouts, or ten of the largest round 
   ]);
 });
 
-test.each([
-  'consensus.message_timeout',
-  'consensus.max_uncommitted_tx_count',
-  'ledger_signatures.tx_count',
-  'ledger_signatures.delay',
-])('%s is a number from 1 on', (name) => {
-  const problems = [1, 0, 'auto'].map((value) => problemsOf({ [name]: value }));
-  expect(problems).toEqual([[], [`error ${name}`], [`error ${name}`]]);
+test.each(['consensus.max_uncommitted_tx_count', 'ledger_signatures.tx_count', 'ledger_signatures.delay'])(
+  '%s is a number from 1 on',
+  (name) => {
+    const problems = [1, 0, 'auto'].map((value) => problemsOf({ [name]: value }));
+    expect(problems).toEqual([[], [`error ${name}`], [`error ${name}`]]);
+  },
+);
+
+test("the experiment's failure detection time is the shortest election timeout, and has five heartbeats", () => {
+  const timesWith = (failureDetectionMs: number, given: Partial<Options> = {}) => {
+    const { options } = resolve({ ...DEFAULTS, ...given }, facts({ failureDetectionMs }));
+    return [election(options, facts()).timeoutMs[0], options['consensus.message_timeout']];
+  };
+  expect([timesWith(2_000), timesWith(150), timesWith(150, { 'consensus.election_timeout': 5_000 })]).toEqual([
+    [2_000, 100],
+    [150, 30],
+    [2_500, 100],
+  ]);
+  expect(problemsOf({ 'consensus.message_timeout': 0 })).toEqual(['error consensus.message_timeout']);
+});
+
+test('a load that keeps more commands uncommitted than the primary allows causes a warning', () => {
+  const load = { ratePerSecond: 1_000, connections: null, commandBytes: 80 };
+  expect([1_000, 1_100].map((limit) => problemsOf({ 'consensus.max_uncommitted_tx_count': limit }, { load }))).toEqual([
+    ['warning consensus.max_uncommitted_tx_count'],
+    [],
+  ]);
 });
 
 test("the pinned leader is the experiment's", () => {

@@ -20,6 +20,7 @@ function node(entryBytes = 100) {
       now: () => seen.nowMs,
       random: () => 0,
       send: (_, message) => seen.sent.push(message),
+      roomTo: () => Infinity,
       bytesOf: () => entryBytes,
       verifies: () => true,
       committed: (index) => seen.committed.push(index),

@@ -22,6 +22,8 @@ export type ElectionOptions = {
   readonly oneWayMs: Draw | ((from: number, to: number) => Draw);
   /** Whether a node asks before it campaigns. Nodes that heard from a leader within the shortest timeout refuse. */
   readonly preVote: boolean;
+  /** Whether nodes refuse until their own timeout has expired, as in CCF. The closed form does not cover that. */
+  readonly sticky?: boolean;
   /** How long it takes until the vote of a candidate, and that of a voter, is durable. */
   readonly candidateWaitMs: number;
   readonly voterWaitMs: number;
@@ -67,7 +69,8 @@ export function closedFormMs(options: ElectionOptions): number | null {
     typeof oneWayMs === 'function' ||
     least < CLEAR_OF_DELAYS * meanOf(oneWayMs) ||
     live <= (votes ?? majorityOf(servers)) ||
-    ballots === true
+    ballots === true ||
+    options.sticky === true
   )
     return null;
   const firstMs = least + (most - least) / (live + 1);
@@ -216,7 +219,8 @@ class Trial {
     for (const other of this.#others(self)) {
       this.#send(self, other, 0, () => {
         const asked = this.#server(other);
-        const granted = term > asked.term && this.#nowMs - asked.heardMs >= this.#options.timeoutMs[0];
+        const isFollowing = this.#options.sticky === true && asked.role === 'follower' && asked.term === 0;
+        const granted = !isFollowing && term > asked.term && this.#nowMs - asked.heardMs >= this.#options.timeoutMs[0];
         const { term: itsTerm } = asked;
         this.#send(other, self, 0, () => {
           if (!granted) this.#observe(self, itsTerm);

@@ -41,6 +41,7 @@ export function expectedOutage(input: ElectionInput, trials = TRIALS): ExpectedO
     live: live.length,
     timeoutMs: stated.timeoutMs,
     preVote: stated.preVote,
+    sticky: stated.sticky ?? false,
     ballots: stated.ballots,
     votes: stated.votes,
     oneWayMs,

@@ -17,6 +17,7 @@ const addScenario: AddCommand = (program, { exit }) => {
     )
     .argument('<file...>', 'Scenario files')
     .option('--pre-vote', 'Nodes ask for pre-votes, as the files from December 2025 on expect', false)
+    .option('--leader-stickiness', 'Nodes refuse pre-votes while they know a primary, as current CCF does', false)
     .option('--print', 'Show what state_all, summarise_log and the like print', false)
     .addOption(jsonFlag())
     .action(async (files: readonly string[], flags: ScenarioFlags) => {

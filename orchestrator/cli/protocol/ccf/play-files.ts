@@ -8,17 +8,22 @@ import { textOfFile } from '../../shared/text-file.ts';
 import type { PlayedFile } from '../protocol-documents.ts';
 import { playScenario, ScenarioError } from './scenario.ts';
 
-export type ScenarioFlags = { readonly preVote: boolean; readonly print: boolean; readonly json: boolean };
+export type ScenarioFlags = {
+  readonly preVote: boolean;
+  readonly leaderStickiness: boolean;
+  readonly print: boolean;
+  readonly json: boolean;
+};
 
 /**
  * Returns the exit code: `badInput` when a file has a command that cannot be, `claimViolated` when one does not hold.
  */
-export function playFiles(files: readonly string[], { preVote, print, json }: ScenarioFlags): number {
+export function playFiles(files: readonly string[], { preVote, leaderStickiness, print, json }: ScenarioFlags): number {
   let hasMistake = false;
   const played = files.map((file): PlayedFile => {
     const text = textOfFile(file, 'bad-result', 'a scenario of CCF', 'give a shorter one');
     try {
-      const { commands, printed } = playScenario(text, preVote);
+      const { commands, printed } = playScenario(text, preVote, leaderStickiness);
       if (print && !json) toStdout(printed.map((line) => `  ${visible(line)}\n`).join(''));
       if (!json) toStdout(`ok      ${visible(file)} (${commands} commands)\n`);
       return { file, ok: true, commands };

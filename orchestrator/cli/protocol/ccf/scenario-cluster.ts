@@ -34,7 +34,10 @@ export class ScenarioCluster {
   readonly connections = new Set<string>();
   preVote: boolean;
 
-  constructor(preVote: boolean) {
+  readonly leaderStickiness: boolean;
+
+  constructor(preVote: boolean, leaderStickiness: boolean) {
+    this.leaderStickiness = leaderStickiness;
     this.preVote = preVote;
   }
 
@@ -54,13 +57,21 @@ export class ScenarioCluster {
       now: () => this.nodes.get(id)?.nowMs ?? 0,
       random,
       send: (to, message) => node.outbox.push({ to, message }),
+      roomTo: () => Infinity,
       // As long as the JSON with the text in base64 that CCF's driver appends.
       bytesOf: ({ command }) => 30 + 4 * Math.ceil((command?.id.length ?? 0) / 3),
       verifies: () => true,
       committed: () => undefined,
       rolledBack: () => undefined,
     };
-    const settings = { ...TIMES, preVote: this.preVote, checkQuorum: true, mostBytes: Infinity, firstBatch: 0 };
+    const settings = {
+      ...TIMES,
+      preVote: this.preVote,
+      leaderStickiness: this.leaderStickiness,
+      checkQuorum: true,
+      mostBytes: Infinity,
+      firstBatch: 0,
+    };
     const node: ScenarioNode = {
       id,
       consensus: new Consensus(host, settings),

@@ -228,8 +228,8 @@ class Player {
   line = 0;
   shuffles = 0;
 
-  constructor(preVote: boolean) {
-    this.cluster = new ScenarioCluster(preVote);
+  constructor(preVote: boolean, leaderStickiness: boolean) {
+    this.cluster = new ScenarioCluster(preVote, leaderStickiness);
   }
 
   fail(message: string): never {
@@ -373,8 +373,8 @@ class Player {
 }
 
 /** Throws a ScenarioError at the first line that does not hold. */
-export function playScenario(text: string, preVote = false): Played {
-  const player = new Player(preVote);
+export function playScenario(text: string, preVote = false, leaderStickiness = false): Played {
+  const player = new Player(preVote, leaderStickiness);
   let commands = 0;
   for (const [index, line] of text.split('\n').entries()) {
     player.line = index + 1;
