@@ -26,7 +26,7 @@ const RUN_COLUMNS: readonly Column[] = [
   ['commit.p99', 'commit p99'],
   ['optimum.ratio', 'optimum ratio'],
   'errors',
-  'outage',
+  'downtime',
   'because',
   'started',
   'ended',
@@ -67,7 +67,7 @@ const RUNS = widths(
     'commit p99': 95,
     'optimum ratio': 115,
     errors: 65,
-    outage: 75,
+    downtime: 90,
   },
 );
 
@@ -148,7 +148,7 @@ const LEFT_OUT = widths(
 const OUTAGES = bars({
   title: 'Outages',
   description:
-    'Longest gap between commits that overlaps a fault, the longest that overlaps none, and how long it took ' +
+    'Longest outage that a fault caused, the normal gap between commits without a fault, and how long it took ' +
     'until arrivals were served as before.',
   unit: UNITS.ms,
   none: NO_RUNS,
@@ -156,7 +156,7 @@ const OUTAGES = bars({
   targets: [
     table(
       'A',
-      ofCounted('title', ['outage', 'under a fault'], ['outage.steady', 'without'], ['recovered', 'until recovered']),
+      ofCounted('title', ['downtime', 'downtime'], ['downtime.normal', 'normal gap'], ['recovered', 'until recovered']),
     ),
   ],
 });

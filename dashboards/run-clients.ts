@@ -164,15 +164,13 @@ export const ERRORS = overTime({
 export const FAULTS = widths(
   rows({
     title: 'Faults',
-    description:
-      'Each fault with the longest gap between commits that overlaps it, and how long it took until arrivals ' +
-      'were served as before.',
+    description: 'What each fault did. An outage is charged once, to the fault that caused it.',
     unit: UNITS.ms,
     none: 'no fault in this run',
     targets: [
       table(
         'A',
-        `SELECT ${columns('title', 'duration_ms', 'outage_ms', 'expected_outage_ms', 'recovered_ms')} FROM ` +
+        `SELECT ${columns('title', 'duration_ms', 'downtime_ms', 'expected_outage_ms', 'effect')} FROM ` +
           `"fault" WHERE ${OF_RUN}`,
       ),
     ],
@@ -185,14 +183,13 @@ export const FAULTS = widths(
           Time: 'begin',
           title: 'fault',
           duration_ms: 'lasted',
-          outage_ms: 'longest gap',
+          downtime_ms: 'downtime',
           expected_outage_ms: 'expected',
-          recovered_ms: 'recovered after',
         },
       }),
     )
     .overrideByName('begin', [{ id: 'unit', value: 'time:HH:mm:ss.SSS' }]),
-  { begin: 110, lasted: 95, 'longest gap': 105, expected: 95, 'recovered after': 125 },
+  { begin: 110, lasted: 95, downtime: 95, expected: 95 },
 );
 
 export const CLOSED_FORM = bars({

@@ -94,7 +94,7 @@ export const HEADLINE = [
     5,
     stat({
       title: 'Fault',
-      description: 'The faults that are on, and for how long; after the run, the longest gap between commits in them.',
+      description: 'The faults that are on, and for how long; after the run, the worst outage and its cause.',
       unit: UNITS.text,
       none: 'not recorded',
       size: SMALL,

@@ -59,7 +59,7 @@ const NEWEST = widths(
         ['commit.p50', 'commit p50'],
         ['commit.p99', 'commit p99'],
         'throughput',
-        'outage',
+        'downtime',
         'folder',
         'because',
         'started',
@@ -79,7 +79,7 @@ const NEWEST = widths(
     'commit p50': 95,
     'commit p99': 95,
     throughput: 95,
-    outage: 80,
+    downtime: 90,
     folder: 275,
   },
 );

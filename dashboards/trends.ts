@@ -127,7 +127,7 @@ export function trendsBoard(): Dashboard {
       row(
         9,
         ofCommits('Messages per commit', 'messagesPerCommit', UNITS.count, 'Datagrams of all nodes for each command.'),
-        ofCommits('Outage', 'outage', UNITS.ms, 'Longest gap between commits that overlaps a fault.'),
+        ofCommits('Downtime', 'downtime', UNITS.ms, 'Longest outage that a fault caused.'),
       ),
       row(10, RUNS),
     ],

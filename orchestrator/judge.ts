@@ -72,6 +72,7 @@ export function judge(plan: Plan, registry: JudgeRegistry, older = false): Judge
         ...(measured.normalExpected === undefined ? {} : { normalExpected: measured.normalExpected }),
         ...(leader === undefined ? {} : { leader }),
         outages: measured.outages,
+        timeline: measured.timeline,
         silentNodes: measured.silentNodes,
         ...(attribution === null ? {} : { attribution }),
         ...(certificate === undefined ? {} : { certificate }),

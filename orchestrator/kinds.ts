@@ -39,9 +39,11 @@ import type {
 } from './results.ts';
 import type { Swap } from './spool/spool.ts';
 import type { SystemSpec } from './systems/spec.ts';
+import type { Timeline } from './timeline.ts';
 
 export type * from './actions.ts';
 export type * from './results.ts';
+export type * from './timeline.ts';
 export type { SystemSpec } from './systems/spec.ts';
 
 /**
@@ -440,7 +442,10 @@ export type Summary = {
   readonly normalExpected?: readonly ExpectedRow[];
   /** Absent: nobody led, leadership is not stable, or an older lab wrote the summary. */
   readonly leader?: RunLeader;
+  /** The longest gap between commits that overlaps each fault, whatever caused it. `timeline` has the causes. */
   readonly outages: readonly Outage[];
+  /** Absent: an older lab wrote the summary. */
+  readonly timeline?: Timeline;
   /** Nodes that run but take no part. Absent: an older lab wrote the summary. */
   readonly silentNodes?: readonly SilentNode[];
   /** Absent: only some messages were recorded, or an older lab recorded no arrivals. */

@@ -42,3 +42,12 @@ export function wrapped(line: string, width: number, indentBy = 9): string {
   }
   return [...lines, rest].join('\n');
 }
+
+/** 'a, b and c'. */
+export function listed(items: readonly string[]): string {
+  return [items.slice(0, -1).join(', '), items.at(-1) ?? ''].filter((part) => part !== '').join(' and ');
+}
+
+export function capitalized(text: string): string {
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
+}

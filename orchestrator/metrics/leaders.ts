@@ -7,20 +7,31 @@ import { isIn } from './commands.ts';
 import type { Window } from './commands.ts';
 
 type Reign = { readonly fromMs: number; readonly node: NodeId | null; readonly epoch: number };
+type News = { readonly atMs: number; readonly node: NodeId; readonly epoch: number; readonly leader: NodeId | null };
 
 export class Leaders {
   readonly #reigns: Reign[] = [];
-  readonly #news: { readonly atMs: number; readonly node: NodeId; readonly epoch: number }[] = [];
+  readonly #news: News[] = [];
 
   observe(event: LabEvent): void {
     if (event.type !== 'status') return;
-    const { epoch } = event.status;
-    this.#news.push({ atMs: event.atMs, node: event.node, epoch });
+    const { epoch, leader } = event.status;
+    this.#news.push({ atMs: event.atMs, node: event.node, epoch, leader });
     const last = this.#reigns.at(-1);
     if (leads(event.node, event.status)) {
       if (last?.node !== event.node || last.epoch !== epoch)
         this.#reigns.push({ fromMs: event.atMs, node: event.node, epoch });
     } else if (last?.node === event.node) this.#reigns.push({ fromMs: event.atMs, node: null, epoch });
+  }
+
+  /** Who led from when on; null: nobody. */
+  reigns(): readonly { readonly fromMs: number; readonly node: NodeId | null }[] {
+    return this.#reigns.map(({ fromMs, node }) => ({ fromMs, node }));
+  }
+
+  /** The nodes that any node began to take for the leader between these times, whether they were up or not. */
+  named(fromMs: number, toMs: number): readonly NodeId[] {
+    return this.#news.flatMap(({ atMs, leader }) => (atMs > fromMs && atMs <= toMs ? (leader ?? []) : []));
   }
 
   /** How many new epochs began with a leader in the window. */

@@ -4,7 +4,17 @@
 import type { Certificate } from '../../netem/certificate.ts';
 import type { AnySubject, Facts } from '../../node/contract.ts';
 import { failedRequests } from '../format/reasons.ts';
-import type { AttributionSummary, ExpectedRow, Figure, LabEvent, Plan, Reason, SilentNode, Summary } from '../kinds.ts';
+import type {
+  AttributionSummary,
+  ExpectedRow,
+  Figure,
+  LabEvent,
+  Plan,
+  Reason,
+  SilentNode,
+  Summary,
+  Timeline,
+} from '../kinds.ts';
 import type { Swap } from '../spool/spool.ts';
 import { Attribution } from './attribution/attribution.ts';
 import { Audit } from './audit.ts';
@@ -26,13 +36,14 @@ import { Machines } from './machines.ts';
 import { METRICS } from './names.ts';
 import { lateLinks, NetworkCertificate, networkReasons } from './network-certificate.ts';
 import { idleFaults } from './outages/idle-faults.ts';
-import { Faults, outagesOf } from './outages/outages.ts';
+import { beforeFaults, outagesOf, spansOf } from './outages/outages.ts';
 import { phaseLockReason } from './phase-lock.ts';
 import { phaseRows } from './phases.ts';
 import { regionRows } from './regions.ts';
 import { Retries } from './retries.ts';
 import { Rounds } from './rounds.ts';
 import { SilentNodes } from './silent-nodes.ts';
+import { TimelineBuilder, timelineFigures } from './timeline/timeline.ts';
 import { isRealTime, type Validity, validityOf } from './validity.ts';
 
 export class Measurement {
@@ -47,7 +58,7 @@ export class Measurement {
   readonly #retries: Retries;
   readonly #rounds: Rounds;
   readonly #leaders = new Leaders();
-  readonly #faults = new Faults();
+  readonly #timeline: TimelineBuilder;
   readonly #crashes = new LeaderCrashes();
   readonly #silentNodes: SilentNodes;
   readonly #linkChanges: LinkChanges;
@@ -75,12 +86,14 @@ export class Measurement {
     this.#audit = new Audit(plan);
     this.#retries = new Retries(plan);
     this.#rounds = new Rounds(plan);
+    this.#timeline = new TimelineBuilder(plan, this.#leaders, swap);
     this.#silentNodes = new SilentNodes(plan, protocol);
   }
 
   observe(event: LabEvent): void {
     this.#lastMs = event.atMs;
     this.#attribution.observe(event);
+    this.#timeline.observe(event);
     switch (event.type) {
       case 'sent':
       case 'received':
@@ -126,8 +139,6 @@ export class Measurement {
         return this.#costs.observe(event);
       case 'generator':
         return this.#audit.observe(event);
-      case 'fault':
-        return this.#faults.observe(event);
       case 'durable':
         return this.#flushes.observe(event);
       case 'certificate':
@@ -158,6 +169,7 @@ export class Measurement {
   > &
     Validity & {
       readonly silentNodes: readonly SilentNode[];
+      readonly timeline: Timeline;
       readonly attribution: AttributionSummary | null;
     } {
     const plan = this.#plan;
@@ -165,21 +177,32 @@ export class Measurement {
     const windowMs = window.toMs - window.fromMs;
     this.#commands.finish(this.#lastMs);
     const { population } = this.#commands;
-    const steady = this.#linkChanges.within(this.#faults.before(window));
+    const spans = spansOf(this.#timeline.faults.intervals);
+    const steady = this.#linkChanges.within(beforeFaults(spans, window));
     const certificate = this.#certificate.finish();
     const facts = factsOf(plan, this.#flushes.realMs(), certificate, this.#older);
+    const silentNodes = this.#silentNodes.finish(this.#lastMs);
+    const commitsMs = this.#commits.timesMs.all;
+    const timeline = this.#timeline.finish({
+      protocol: this.#protocol,
+      facts,
+      population,
+      commitsMs,
+      silentNodes,
+      window,
+    });
     const leader = this.#leaders.throughout(steady);
     const compared = { plan, protocol: this.#protocol, facts, leader, population, steady };
     const expected = expectedRows(compared);
     const leadership = this.#protocol.leadership?.(plan.options) ?? 'stable';
     const stable = leadership === 'stable';
     const leaders = stable ? this.#leaders : null;
-    const outages = outagesOf(this.#faults, leaders, this.#commits.timesMs.all, population, window);
+    const outages = outagesOf(spans, leaders, commitsMs, population, window);
     const first = leaders?.first(window) ?? null;
     const rows = stable
       ? this.#crashes.beside(outages.rows, { plan, protocol: this.#protocol, facts, leaders: this.#leaders })
       : outages.rows;
-    const steadyState = steady;
+    const steadyState = this.#linkChanges.within(timeline.steady);
     const latency = this.#latency(compared, expected, steadyState);
     const commands = this.#commands.figures(windowMs / 1000);
     const audited = {
@@ -190,7 +213,7 @@ export class Measurement {
     };
     const metrics: { readonly [name: string]: Figure } = {
       ...commands,
-      ...this.#machines.limited({ ...this.#commits.figures(), ...outages.figures }),
+      ...this.#machines.limited({ ...this.#commits.figures(), ...outages.figures, ...timelineFigures(timeline) }),
       ...this.#costs.figures(this.#commits.inWindow()),
       ...this.#flushes.figures(),
       'outage.expected': expectedOutageFigure(rows),
@@ -214,7 +237,8 @@ export class Measurement {
       ...(latency.normalExpected === null ? {} : { normalExpected: latency.normalExpected }),
       ...(first === null ? {} : { leader: runLeaderOf({ plan, protocol: this.#protocol, facts }, first) }),
       outages: rows,
-      silentNodes: this.#silentNodes.finish(this.#lastMs),
+      timeline,
+      silentNodes,
       attribution: this.#attributed(audited.commitP50Ms),
       ...(certificate === null ? {} : { certificate }),
       ...validityOf([
@@ -236,7 +260,7 @@ export class Measurement {
   }
 
   #attributed(commitP50Ms: number | null): AttributionSummary | null {
-    const untilMs = Math.min(Infinity, ...this.#faults.spans.map(({ beginMs }) => beginMs));
+    const untilMs = this.#timeline.faults.intervals[0]?.fromMs ?? Infinity;
     return this.#machines.resolves(commitP50Ms) ? this.#attribution.finish(untilMs) : null;
   }
 
@@ -284,7 +308,7 @@ export class Measurement {
     return [
       ...networkReasons(certificate, !isRealTime(this.#plan) ? 'never' : wasLate ? 'all' : 'delays'),
       ...(tooQuick === null ? [] : [tooQuick]),
-      ...(partial ? [] : idleFaults(this.#plan, this.#faults.spans)),
+      ...(partial ? [] : idleFaults(this.#plan, spansOf(this.#timeline.faults.intervals))),
       ...this.#linkChanges.reasons(),
       ...this.#machines.reasons(),
       ...audit.filter((reason) => !isSign(reason)),

@@ -159,6 +159,18 @@ export const METRICS: readonly MetricName[] = [
   },
   { name: 'apply.p99', unit: 'ms', meaning: 'the same, 99th percentile' },
   {
+    name: 'downtime',
+    unit: 'ms',
+    meaning:
+      'longest outage that a fault caused: requests waited and none was committed, for clearly longer than ' +
+      'downtime.normal; 0 where the faults caused none; > where one lasted to the end; null without a fault',
+  },
+  {
+    name: 'downtime.normal',
+    unit: 'ms',
+    meaning: 'the normal gap: longest that requests wait for the next commit without a fault, such as one round',
+  },
+  {
     name: 'outage',
     unit: 'ms',
     meaning:

@@ -2,7 +2,8 @@
 // about the latency than the protocol does, and whether reads are another matter than writes.
 
 import { duration } from '../format/figures.ts';
-import { type Group, valueOf } from '../format/groups.ts';
+import { figureOf, type Group, planOf, valueOf } from '../format/groups.ts';
+import { listed } from '../format/text.ts';
 import type { ExpectedRow, RunLeader } from '../kinds.ts';
 import { POWER_LOSS } from '../systems/durability.ts';
 
@@ -10,11 +11,16 @@ import { POWER_LOSS } from '../systems/durability.ts';
 const WORTH_MOVING = { share: 0.05, ms: 5 };
 /** Clients in several regions make medians jump, so that smaller differences may be chance. */
 const READS_DIFFER = 1.5;
+/** An outage of this share of the run moves its medians. */
+const LONG_OUTAGE = 0.1;
 
 /** Returns null where both take about as long, or where there are only reads or only writes. */
 export function readsApart(group: Group): { readonly readMs: number; readonly writeMs: number } | null {
   const [readMs, writeMs] = [valueOf(group, 'reads.p50'), valueOf(group, 'writes.p50')];
   if (readMs === null || writeMs === null) return null;
+  // Both cover the whole run, so an outage or a timeout would pass for a difference between them.
+  const isBound = ['reads.p50', 'writes.p50'].some((name) => figureOf(group, name).bound !== '=');
+  if (isBound || (valueOf(group, 'downtime') ?? 0) > LONG_OUTAGE * planOf(group).measureMs) return null;
   return Math.max(readMs, writeMs) > READS_DIFFER * Math.min(readMs, writeMs) ? { readMs, writeMs } : null;
 }
 
@@ -40,15 +46,15 @@ export function leaderSentences(groups: readonly Group[]): readonly string[] {
     const text = new Set(leaders.map(({ node }) => node)).size > 1 ? severalLeaders(leaders) : oneLeader(leader);
     said.set(text, [...(said.get(text) ?? []), label]);
   }
-  return [...said].map(([text, labels]) => `Leader of ${listed(labels, groups)}: ${text}.`);
+  return [...said].map(([text, labels]) => `Leader of ${namesOf(labels, groups)}: ${text}.`);
 }
 
 /** The set-ups of a sweep go by the name of their protocol, where all of them are meant. */
-function listed(labels: readonly string[], groups: readonly Group[]): string {
+function namesOf(labels: readonly string[], groups: readonly Group[]): string {
   const protocolOf = (label: string) => label.replace(/@.*/, '');
   const partial = new Set(groups.flatMap(({ label }) => (labels.includes(label) ? [] : protocolOf(label))));
   const names = [...new Set(labels.map((label) => (partial.has(protocolOf(label)) ? label : protocolOf(label))))];
-  return [names.slice(0, -1).join(', '), names.at(-1)].filter((part) => part !== '').join(' and ');
+  return listed(names);
 }
 
 function oneLeader({ node, region, chosenBy, optimumMs, best }: RunLeader): string {

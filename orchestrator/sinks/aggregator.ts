@@ -109,10 +109,10 @@ export class Aggregator {
     this.#merged.flush();
     this.#seconds.finish();
     this.#epochs.finish();
-    this.#faults.finish(summary.outages);
+    this.#faults.finish(summary);
     this.#runs.finish(summary, this.#lastMs, {
       leading: this.#watch.leading(this.#lastMs),
-      faults: this.#faults.wordsOf(summary.outages),
+      faults: this.#faults.wordsOf(summary),
     });
   }
 

@@ -8,7 +8,7 @@ import type { Emit } from './points.ts';
 
 /** Of a place on an axis, so that equal set-ups are at one place. */
 const DIGITS = 4;
-const FIGURES = ['commit.p50', 'commit.p99', 'throughput', 'outage'];
+const FIGURES = ['commit.p50', 'commit.p99', 'throughput', 'outage', 'downtime'];
 
 export function placeOnCurves(summary: Summary, emit: Emit): void {
   if (exclusionOf(summary) !== null) return;

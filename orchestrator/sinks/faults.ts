@@ -1,23 +1,21 @@
 // Faults as annotations: one point at the begin of each fault, which is written again as more is known.
 
-import type { NodeId } from '../../node/contract.ts';
 import { duration, formatMs } from '../format/figures.ts';
-import type { LabEvent, Outage } from '../kinds.ts';
-import { type Emit, nsOf } from './points.ts';
-
-type Fault = {
-  readonly name: string;
-  readonly index: number;
-  readonly nodes: readonly NodeId[];
-  readonly beginMs: number;
-  endMs: number | null;
-};
+import type { FaultInterval, LabEvent, Summary } from '../kinds.ts';
+import { FaultLog } from '../metrics/timeline/fault-log.ts';
+import { worstOutage } from '../metrics/timeline/timeline.ts';
+import { downtimeOf, effectInWords } from '../report/conclusions/fault-effect.ts';
+import { unmetInWords } from '../report/conclusions/fault-words.ts';
+import { withOwnOutages } from '../report/conclusions/own-outages.ts';
+import { durationInWords } from '../report/conclusions/spread.ts';
+import { type Emit, type Fields, nsOf } from './points.ts';
 
 export class FaultPoints {
   readonly #emit: Emit;
   readonly #startedAtMs: number;
   readonly #live: boolean;
-  readonly #faults = new Map<number, Fault>();
+  /** The timeline comes only with the summary, and a live dashboard cannot wait for it. */
+  readonly #log = new FaultLog();
 
   /** live: writes faults at once; otherwise at the end of the run, when most is known. */
   constructor(emit: Emit, startedAtMs: number, live: boolean) {
@@ -27,63 +25,67 @@ export class FaultPoints {
   }
 
   observe(event: LabEvent): void {
-    if (event.type !== 'fault') return;
-    const { phase, name, index, nodes, atMs } = event;
-    let fault = this.#faults.get(index);
-    if (phase === 'begin') this.#faults.set(index, (fault = { name, index, nodes, beginMs: atMs, endMs: null }));
-    else if (fault !== undefined) fault.endMs = atMs;
-    if (this.#live && fault !== undefined) this.#write(fault);
+    const fault = event.type === 'fault' ? this.#log.observe(event) : undefined;
+    if (this.#live && fault !== undefined) this.#write(fault, '', {});
   }
 
-  finish(outages: readonly Outage[]): void {
-    for (const fault of this.#faults.values())
-      this.#write(
-        fault,
-        outages.find(({ index }) => index === fault.index),
-      );
+  finish(summary: Summary): void {
+    const own = withOwnOutages(summary).outages;
+    for (const interval of this.#log.intervals) {
+      const isIt = ({ index }: { readonly index: number }) => index === interval.index;
+      const [fault, row] = [summary.timeline?.faults.find(isIt), summary.outages.find(isIt)];
+      const leaderAfter = own.find(isIt)?.leaderAfter ?? null;
+      const effect =
+        fault === undefined
+          ? []
+          : [
+              ...(fault.unmet === undefined ? [] : [unmetInWords(fault.unmet)]),
+              `${effectInWords(summary, fault)}${leaderAfter === null ? '' : `, then ${leaderAfter} led`}`,
+            ];
+      this.#write(interval, effect.map((words) => `; ${words}`).join(''), {
+        effect: fault === undefined ? null : effect.join('; '),
+        downtime_ms: fault === undefined ? null : downtimeOf(summary, fault.index).value,
+        outage_ms: row?.outageMs,
+        expected_outage_ms: row?.expected?.meanMs,
+        recovered_ms: row?.recoveredMs,
+      });
+    }
   }
 
   /** The faults that are on, and for how long they have been. */
   wordsAt(atMs: number): string {
-    const on = [...this.#faults.values()].filter(({ endMs }) => endMs === null);
-    return on.map((fault) => `${titleOf(fault)} for ${duration(atMs - fault.beginMs)}`).join(', ') || 'none';
+    const on = this.#log.intervals.filter(({ toMs }) => toMs === null);
+    return on.map((fault) => `${titleOf(fault)} for ${duration(atMs - fault.fromMs)}`).join(', ') || 'none';
   }
 
-  /** What the faults of the whole run cost together. */
-  wordsOf(outages: readonly Outage[]): string {
-    const [first, ...more] = this.#faults.values();
-    if (first === undefined) return 'none';
-    const gap =
-      outages.length === 0 ? '' : `: longest gap ${duration(Math.max(...outages.map((row) => row.outageMs)))}`;
-    return `${more.length === 0 ? titleOf(first) : `${more.length + 1} faults`}${gap}`;
+  /** The worst outage of the whole run, under its cause. */
+  wordsOf({ timeline, metrics }: Summary): string {
+    const all = this.#log.intervals;
+    if (all.length === 0) return 'none';
+    const titles = all.length === 1 ? all.map(titleOf).join('') : `${all.length} faults`;
+    if (timeline === undefined) return titles;
+    const [worst, downtime] = [worstOutage(timeline), metrics['downtime']];
+    if (worst === null || downtime === undefined) return `${titles}: no outage`;
+    const causes = all.filter(({ index }) => worst.causes.includes(index));
+    return `${causes.map(titleOf).join(' and ')}: outage of ${durationInWords(downtime)}`;
   }
 
-  #write(fault: Fault, outage?: Outage): void {
-    const { name, index, nodes, beginMs, endMs } = fault;
+  #write(fault: FaultInterval, cost: string, fields: Fields): void {
+    const { name, index, nodes, fromMs, toMs } = fault;
     const title = titleOf(fault);
-    const until = endMs === null ? '' : ` for ${formatMs(endMs - beginMs)} ms`;
-    const expectedMs = outage?.expected?.meanMs ?? null;
-    const expected = expectedMs === null ? '' : ` (expected ${formatMs(expectedMs)})`;
-    const leaderAfter = outage?.leaderAfter ?? null;
-    const cost =
-      outage === undefined
-        ? ''
-        : `; longest gap between commits ${formatMs(outage.outageMs)} ms${expected}` +
-          (leaderAfter === null ? '' : `, then ${leaderAfter} led`);
-    this.#emit('fault', { fault: `${name} ${index + 1}` }, nsOf(beginMs), {
+    const until = toMs === null ? '' : ` for ${formatMs(toMs - fromMs)} ms`;
+    this.#emit('fault', { fault: `${name} ${index + 1}` }, nsOf(fromMs), {
       title,
-      text: `${title} at ${formatMs(beginMs)} ms of the run${until}${cost}`,
+      text: `${title} at ${formatMs(fromMs)} ms of the run${until}${cost}`,
       tags: [name, ...nodes].join(','),
       nodes: nodes.join(' '),
-      timeEnd: endMs === null ? null : this.#startedAtMs + endMs,
-      duration_ms: endMs === null ? null : endMs - beginMs,
-      outage_ms: outage?.outageMs,
-      expected_outage_ms: expectedMs,
-      recovered_ms: outage?.recoveredMs,
+      timeEnd: toMs === null ? null : this.#startedAtMs + toMs,
+      duration_ms: toMs === null ? null : toMs - fromMs,
+      ...fields,
     });
   }
 }
 
-function titleOf({ name, nodes }: Fault): string {
+function titleOf({ name, nodes }: FaultInterval): string {
   return [name, ...nodes].join(' ');
 }

@@ -215,7 +215,9 @@ const fault: Measurement = {
     text('nodes', 'those it hit'),
     float('timeEnd', 'ms', 'Unix time of its end; absent: it has not ended'),
     float('duration_ms', 'ms', 'from begin to end'),
-    float('outage_ms', 'ms', 'longest gap between commits that overlaps it; written after the run'),
+    text('effect', 'the outage or slowdown that it caused, or that it was harmless; written after the run'),
+    float('downtime_ms', 'ms', 'longest outage that is charged to it, or 0; written after the run'),
+    float('outage_ms', 'ms', 'longest gap between commits that overlaps it, whatever the cause; written after the run'),
     float(
       'expected_outage_ms',
       'ms',
@@ -299,7 +301,7 @@ const curve: Measurement = {
     'once for each axis, at the start of the run, if it counts. `axis`: what was swept, with its unit, or the delay ' +
     'and the load where nothing was; `line`: the protocol, with all else that was swept; `at`: the place of the run ' +
     'on the axis',
-  fields: ['commit.p50', 'commit.p99', 'throughput', 'outage'].map((name) =>
+  fields: ['commit.p50', 'commit.p99', 'throughput', 'outage', 'downtime'].map((name) =>
     float(
       name,
       METRICS.find((metric) => metric.name === name)?.unit ?? '',
@@ -351,7 +353,7 @@ const run: Measurement = {
     text('now_errors', 'while it runs: failed and unknown commands so far, without the warm-up'),
     text('now_leaders', 'while it runs: new leaders so far, without the warm-up'),
     text('leading', 'who leads and for how long; in the end: who led last'),
-    text('faults', 'those that are on and for how long; in the end: the longest gap between commits'),
+    text('faults', 'those that are on and for how long; in the end: the worst outage and its cause'),
     text('findings', 'violated checks that the protocol does not claim'),
     boolean('publishable', 'the figures may be published'),
     boolean('baseline_fit', 'later runs may be compared with it'),

@@ -9,7 +9,7 @@ export type Span = {
   readonly index: number;
   readonly nodes: readonly NodeId[];
   readonly beginMs: number;
-  endMs: number;
+  readonly endMs: number;
 };
 /** ended: whether another event ended the gap. */
 export type Gap = { readonly fromMs: number; readonly toMs: number; readonly ended: boolean };

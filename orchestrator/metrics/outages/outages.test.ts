@@ -4,14 +4,16 @@ import { describe, expect, test } from 'vitest';
 import { Stream } from '../../../test/event-stream.ts';
 import type { Outcome } from '../commands.ts';
 import { Leaders } from '../leaders.ts';
-import { Faults, outagesOf } from './outages.ts';
+import { FaultLog } from '../timeline/fault-log.ts';
+import type { Span } from './gaps.ts';
+import { outagesOf, spansOf } from './outages.ts';
 
 const window = { fromMs: 1000, toMs: 11_000 };
 
-function faultsOf(stream: Stream): Faults {
-  const faults = new Faults();
-  for (const event of stream.events) faults.observe(event);
-  return faults;
+function faultsOf(stream: Stream): readonly Span[] {
+  const faults = new FaultLog();
+  for (const event of stream.events) if (event.type === 'fault') faults.observe(event);
+  return spansOf(faults.intervals);
 }
 
 /** A commit every 10 ms, with none between `from` and `to`. */

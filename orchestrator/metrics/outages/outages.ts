@@ -2,7 +2,7 @@
 // longest gap without a fault, and when commands were served as before. The load ends with the measure window, so a gap
 // that no commit ends is cut off there.
 
-import type { Figure, LabEvent, Outage } from '../../kinds.ts';
+import type { FaultInterval, Figure, Outage } from '../../kinds.ts';
 import type { Series } from '../../spool/series.ts';
 import type { Outcome, Window } from '../commands.ts';
 import { count, latenciesOf } from '../commands.ts';
@@ -17,44 +17,39 @@ const RUN_QUICK = 190;
 /** Allows for rounding in differences of times. */
 const ROUNDING_MS = 1e-6;
 
-export class Faults {
-  readonly spans: Span[] = [];
+export function spansOf(faults: readonly FaultInterval[]): readonly Span[] {
+  return faults.map(({ name, index, nodes, fromMs, toMs }) => ({
+    name,
+    index,
+    nodes,
+    beginMs: fromMs,
+    endMs: toMs ?? Infinity,
+  }));
+}
 
-  observe(event: LabEvent): void {
-    if (event.type !== 'fault') return;
-    if (event.phase === 'begin') {
-      const { name, index, nodes } = event;
-      this.spans.push({ name, index, nodes, beginMs: event.atMs, endMs: Infinity });
-      return;
-    }
-    const span = this.spans.findLast(({ index }) => index === event.index);
-    if (span !== undefined) span.endMs = event.atMs;
-  }
-
-  /** The part of the window before the first fault. */
-  before(window: Window): Window {
-    return { fromMs: window.fromMs, toMs: Math.min(window.toMs, ...this.spans.map(({ beginMs }) => beginMs)) };
-  }
+/** The part of the window before the first fault. */
+export function beforeFaults(spans: readonly Span[], window: Window): Window {
+  return { fromMs: window.fromMs, toMs: Math.min(window.toMs, ...spans.map(({ beginMs }) => beginMs)) };
 }
 
 export type Outages = { readonly rows: readonly Outage[]; readonly figures: { readonly [name: string]: Figure } };
 
 /** leaders: null where the protocol has no stable leader. population: in order of intended times. */
 export function outagesOf(
-  faults: Faults,
+  faults: readonly Span[],
   leaders: Leaders | null,
   commitsMs: Series<number>,
   population: Series<Outcome>,
   window: Window,
 ): Outages {
   const gaps = gapsIn(commitsMs, window);
-  const spans = faults.spans.filter(({ beginMs, endMs }) => beginMs < window.toMs && endMs >= window.fromMs);
+  const spans = faults.filter(({ beginMs, endMs }) => beginMs < window.toMs && endMs >= window.fromMs);
   const steady = gaps.filter((gap) => gap.ended && !spans.some((span) => overlap(gap, span)));
   const steadyMs = steady.length === 0 ? null : longest(steady);
-  const quickMs = steadyP99(population, faults.before(window));
+  const quickMs = steadyP99(population, beforeFaults(faults, window));
   let unended = false;
   let unrecovered = false;
-  const steadyWindow = faults.before(window);
+  const steadyWindow = beforeFaults(faults, window);
   const rows = spans.map((span, index): Outage => {
     const gap = longestOver(gaps, span);
     // Where no command waited for the fault to end, the longest gap is an ordinary one and its end means nothing.

@@ -93,6 +93,7 @@ export const STYLE = css`
     text-wrap: pretty;
     overflow-wrap: anywhere;
   }
+  .findings { margin: 0 0 10px; padding-left: 1.2em; max-width: 76em; }
   .trust { margin: 0 0 22px; color: var(--muted); }
   section { margin: 44px 0 0; }
   h2 { font-size: 19px; letter-spacing: -.008em; display: inline; }

@@ -3,6 +3,7 @@
 
 import { beforeAll, describe, expect, test } from 'vitest';
 import { reportRuns } from '../../../test/report-runs.ts';
+import { duration } from '../../format/figures.ts';
 import { linearScale, logScale } from '../charts/scale.ts';
 import { html } from '../html/html.ts';
 import { bucketsOf, outline } from '../record/buckets.ts';
@@ -54,16 +55,11 @@ test('the lines of a file that a page does not read change nothing on it', async
 });
 
 describe('the sentence on top', () => {
-  test('tells how long nothing was committed, or how many rounds were lost', () => {
-    const outage = Math.round(records[0]?.summary.outages[0]?.outageMs ?? 0).toLocaleString('en-US');
-    expect(headlineOf(page)).toMatch(
-      new RegExp(
-        (
-          `^When the leader crashed at 2(\\.\\d)? s, raft committed nothing for ${outage} ms ; stick lost ` +
-          '(none|\\d+) of 8 rounds'
-        ).replaceAll(' ;', ' ?;'),
-      ),
-    );
+  test('tells which fault stopped each protocol for how long, and that one run ranks nothing', () => {
+    const downtime = duration(records[0]?.summary.metrics['downtime']?.value ?? 0);
+    expect(headlineOf(page)).toMatch(new RegExp(`The crash of (the leader|n\\d) stopped raft for ${downtime}.*stick`));
+    expect(headlineOf(page)).toContain('compare with --repeat 10');
+    expect(textOf(page)).toContain(`stopped it for ${downtime} (election timeout`);
   });
 
   test('tells the speed where there was no fault', async () => {
@@ -73,20 +69,23 @@ describe('the sentence on top', () => {
     );
     const [first] = calm as [RunRecord];
     const timedOut = { value: 5000, unit: 'ms', bound: '>' } as const;
-    const metrics = { ...first.summary.metrics, 'steady.p50': timedOut, 'commit.p50': timedOut };
+    const metrics = { ...first.summary.metrics, 'normal.p50': timedOut, 'commit.p50': timedOut };
     expect(headlineOf(renderPage([{ ...first, summary: { ...first.summary, metrics } }]))).toContain(
       'raft commits in more than 5,000 ms',
     );
   });
 
-  test('calls no gap an outage in which nobody waited for a commit', () => {
+  test('states no result of an invalid run, and failed requests first', () => {
     const [first] = records as [RunRecord];
-    const outages = first.summary.outages.map((outage) => ({
-      ...outage,
-      ...(outage.window === undefined ? {} : { window: { ...outage.window, committedMs: null } }),
-    }));
-    expect(headlineOf(renderPage([{ ...first, summary: { ...first.summary, outages } }]))).toMatch(
-      /raft kept committing, with no gap longer than [\d,]+ ms\.$/,
+    const changed = (changes: Partial<RunRecord['summary']>) =>
+      headlineOf(renderPage([{ ...first, summary: { ...first.summary, ...changes } }]));
+    const text = 'the load generator was late';
+    expect(changed({ invalid: [text], reasons: [{ code: 'send-lag', effect: 'invalid', text, data: {} }] })).toBe(
+      `No result for raft on sim. The run is invalid: ${text}.`,
+    );
+    const count = (value: number) => ({ value, unit: '', bound: '=' }) as const;
+    expect(changed({ metrics: { ...first.summary.metrics, errors: count(60), samples: count(100) } })).toMatch(
+      /^raft: 60 % of the requests failed or timed out \(60 of 100\)\. The crash/,
     );
   });
 
@@ -205,9 +204,7 @@ test('a stopped node is down until its next life, a restarted one hardly', async
   )) as [RunRecord];
   const [down] = stopped.roles.filter(({ node, state }) => node === 'n2' && state === 'down');
   expect((down?.toMs ?? 0) - (down?.fromMs ?? 0)).toBeCloseTo(2_000, -2);
-  expect(headlineOf(renderPage([stopped]))).toMatch(
-    /^When n2 was stopped at 2(\.\d)? s, raft (kept committing|committed nothing)/,
-  );
+  expect(headlineOf(renderPage([stopped]))).toMatch(/^The shutdown of n2 stopped raft|No fault caused an outage/);
 });
 
 test('the distribution ranks commands without an ok above every number', async () => {

@@ -2,27 +2,21 @@
 // a page with many runs stays small. Times are ms since the begin of the measure window, as in the experiment file.
 
 import type { AnySubject, Expected, NodeId } from '../../../node/contract.ts';
-import type { LabEvent, Plan, Summary } from '../../kinds.ts';
+import type { FaultInterval, LabEvent, Plan, Summary } from '../../kinds.ts';
 import { closedFormOf } from '../../metrics/closed-form/expected-rows.ts';
 import { factsOf } from '../../metrics/closed-form/facts.ts';
 import { blend, mixtureQuantile } from '../../metrics/closed-form/mixture.ts';
 import { Commands, measureWindow } from '../../metrics/commands.ts';
 import { Roles, type RoleSpan } from '../../metrics/role-spans.ts';
+import { FaultLog } from '../../metrics/timeline/fault-log.ts';
 import { ascending, listOf, type Series } from '../../spool/series.ts';
 import type { Swap } from '../../spool/spool.ts';
 import { type Bucket, bucketsOf, columnMs, countsOf, outline, type Point } from './buckets.ts';
 import { type LinkLine, LinkLines } from './link-lines.ts';
 import { type Pending, PendingLine } from './pending-line.ts';
 
-export type FaultSpan = {
-  readonly name: string;
-  readonly index: number;
-  readonly nodes: readonly NodeId[];
-  /** Of a cut, or of a transfer of leadership. */
-  readonly sides?: string;
-  readonly fromMs: number;
-  readonly toMs: number;
-};
+/** A fault that does not end reaches to the end of the measure window. */
+export type FaultSpan = Omit<FaultInterval, 'toMs'> & { readonly toMs: number };
 export type Lost = { readonly atMs: number; readonly failed: number; readonly unknown: number };
 
 export type RunRecord = {
@@ -87,7 +81,8 @@ export class RunRecorder {
   readonly #pending: PendingLine | null;
   readonly #leadership: RunRecord['leadership'];
   readonly #clocks = new Map<NodeId, Point[]>();
-  readonly #faults: (Omit<FaultSpan, 'toMs'> & { toMs: number })[] = [];
+  /** For the results of earlier versions, which have no timeline. */
+  readonly #faults = new FaultLog();
   readonly #flushMs: number[] = [];
   #lastMs = 0;
 
@@ -124,7 +119,7 @@ export class RunRecorder {
       case 'action':
         return this.#roles.observe(event);
       case 'fault':
-        return this.#fault(event);
+        return void this.#faults.observe(event);
       case 'scheduled-links':
         return this.#links.observe(event);
       case 'placed':
@@ -170,8 +165,12 @@ export class RunRecorder {
         ok: inWindow(this.#commands.okMs.all.map((atMs) => atMs - this.#originMs)),
         offered: inWindow(population.map(({ intendedMs }) => intendedMs - this.#originMs)),
       },
-      faults: this.#faults
-        .map((fault) => ({ ...fault, toMs: Math.min(fault.toMs, this.#spanMs) }))
+      faults: (summary.timeline?.faults ?? this.#faults.intervals)
+        .map((fault) => ({
+          ...fault,
+          fromMs: fault.fromMs - this.#originMs,
+          toMs: Math.min((fault.toMs ?? Infinity) - this.#originMs, this.#spanMs),
+        }))
         .filter(({ fromMs, toMs }) => toMs >= 0 && fromMs <= this.#spanMs),
       roles: this.#roles.finish(this.#originMs, this.#originMs + this.#spanMs),
       links: this.#links.finish(this.#spanMs),
@@ -182,18 +181,6 @@ export class RunRecorder {
       pending: this.#pending?.finish(this.#spanMs) ?? null,
       rounds: roundsOf(summary),
     };
-  }
-
-  #fault(event: LabEvent & { readonly type: 'fault' }): void {
-    const atMs = event.atMs - this.#originMs;
-    if (event.phase === 'begin') {
-      const { name, index, nodes, sides } = event;
-      const struck = sides === undefined ? { nodes } : { nodes, sides };
-      this.#faults.push({ name, index, ...struck, fromMs: atMs, toMs: Infinity });
-      return;
-    }
-    const span = this.#faults.findLast(({ index }) => index === event.index);
-    if (span !== undefined) span.toMs = atMs;
   }
 
   #clock(node: NodeId, point: Point): void {

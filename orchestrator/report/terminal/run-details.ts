@@ -12,6 +12,7 @@ import type { Summary } from '../../kinds.ts';
 import { networkOf } from '../../metrics/network-certificate.ts';
 import { shownRuns } from '../../studies/excluded-runs.ts';
 import { attributionInWords } from '../attribution-sentence.ts';
+import { withOwnOutages } from '../conclusions/own-outages.ts';
 import { faultsInWords } from '../fault-sentences.ts';
 import { linksInWords, unexpectedInWords } from '../link-sentences.ts';
 import { comparisonRows } from '../predictions.ts';
@@ -73,7 +74,7 @@ function outageLines(group: Group): readonly string[] {
   const { runs } = group;
   if (isVoid(runs)) return [];
   return shownRuns(runs).flatMap((run) =>
-    run.outages.flatMap(({ outageMs, expected, index }) => {
+    withOwnOutages(run).outages.flatMap(({ outageMs, expected, index }) => {
       if (expected === undefined) return [];
       const words =
         expected.meanMs === null || expected.p5Ms === null || expected.p95Ms === null
@@ -90,7 +91,9 @@ function faultLines(group: Group): readonly string[] {
   const { label, runs } = group;
   return isVoid(runs)
     ? []
-    : faultsInWords(shownRuns(runs)).map((line) => `fault    ${label} on ${planOf(group).runner}, ${line}`);
+    : faultsInWords(shownRuns(runs).map(withOwnOutages)).map(
+        (line) => `fault    ${label} on ${planOf(group).runner}, ${line}`,
+      );
 }
 
 function attributionLines(group: Group): readonly string[] {

@@ -151,21 +151,22 @@ describe('the details', () => {
 describe('the sentences', () => {
   const LEADER = { node: 'n2', region: 'eu-west-1', optimumMs: 90.7, chosenBy: 'seed', best: null } as const;
 
-  test('tell how fast a protocol commits, what the fault cost, and who led', () => {
+  test('tell how fast a protocol commits, who led, and no cause where an earlier version stored none', () => {
     const best = { node: 'n1', region: 'us-east-1', optimumMs: 60.4 };
     const leader = { ...LEADER, best };
     expect(
       sentencesOf([
-        summary({ label: 'raft' }, {}, { outages: [OUTAGE], leader }),
+        summary({ label: 'raft' }, { outage: 2900 }, { leader }),
         summary({ label: 'raft', runner: 'local' }, {}, { leader }),
         summary({ label: 'paxos' }, { 'steady.p50': 140, leaderChanges: 26 }, { leader }),
-        summary({ label: 'stick' }, { 'optimum.p50': null }, { outages: [{ ...OUTAGE, outageMs: 300 }] }),
+        summary({ label: 'stick' }, { 'optimum.p50': null }),
       ]),
     ).toMatchInlineSnapshot(`
       [
-        "raft commits in 91 ms, the optimum; the crash of n1 stopped it for 2.9 s.",
+        "raft commits in 91 ms, the optimum; during faults it committed nothing for 2.9 s.",
         "paxos commits in 140 ms (optimum 91 ms); the leader changed 26 times.",
-        "stick commits in 91 ms; the crash of n1 did not stop it.",
+        "stick commits in 91 ms.",
+        "One run ranks nothing: compare with --repeat 10.",
         "Leader of raft and paxos: n2 in eu-west-1, drawn by the seed; with n1 in us-east-1 the optimum is 60 ms.",
       ]
     `);
@@ -183,7 +184,7 @@ describe('the sentences', () => {
     );
     expect([same, apart]).toMatchInlineSnapshot(`
       [
-        "raft commits in 91 ms, reads in 2 ms and writes in 80 ms, the optimum.",
+        "raft commits in 91 ms, the optimum, reads in 2 ms and writes in 80 ms.",
         "raft commits in 91 ms, the optimum.",
       ]
     `);

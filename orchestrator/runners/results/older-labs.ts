@@ -59,7 +59,12 @@ function withOneDurability(made: Summary, recorded: Summary): Summary {
 export function asRecorded(made: Summary, recorded: Summary): Summary {
   const metrics = Object.fromEntries(Object.entries(made.metrics).filter(([name]) => name in recorded.metrics));
   const coded = withOneDurability(recorded.reasons === undefined ? withoutCodes(made, recorded) : made, recorded);
-  const again = { ...(hasSigns(recorded) ? withSigns(coded, recorded) : coded), metrics };
+  const { timeline, ...rest } = hasSigns(recorded) ? withSigns(coded, recorded) : coded;
+  const again = {
+    ...rest,
+    ...(timeline === undefined || recorded.timeline === undefined ? {} : { timeline }),
+    metrics,
+  };
   if (!isOlder(recorded)) return again;
   const { silentNodes: _, leader, ...known } = again;
   return {

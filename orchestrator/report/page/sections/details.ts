@@ -7,6 +7,7 @@ import type { Outage } from '../../../kinds.ts';
 import { METRICS } from '../../../metrics/names.ts';
 import { nameOf } from '../../charts/chart.ts';
 import { formatNumber, grouped } from '../../charts/scale.ts';
+import { withOwnOutages } from '../../conclusions/own-outages.ts';
 import { html, type Html } from '../../html/html.ts';
 import { number, table, words } from '../../html/table.ts';
 import { unexpectedInWords } from '../../link-sentences.ts';
@@ -32,7 +33,7 @@ export function expectedOutage({ expected }: Outage): string {
 export function outageTable(groups: readonly RunGroup[]): Html | null {
   const rows = groups.flatMap((group) =>
     group.runs.flatMap((run) =>
-      run.summary.outages.map((outage) => [
+      withOwnOutages(run.summary).outages.map((outage) => [
         runNameOf(group, run),
         `${outage.index + 1}.\u00a0${outage.fault}`,
         outage.nodes.join(' '),
@@ -54,7 +55,7 @@ export function outageTable(groups: readonly RunGroup[]): Html | null {
       words('fault'),
       words('nodes'),
       number('at (s)'),
-      number('outage (ms)'),
+      number('gap between commits (ms)'),
       number('expected (ms)'),
       number('usual gap (ms)'),
       number('as before after (ms)'),

@@ -1,173 +1,196 @@
-// The sentence at the top of the page, made from the data alone. With a fault it says how long each protocol stopped
-// committing or how many rounds it lost, otherwise how fast it committed. Many set-ups share one sentence. A second one
-// says whether the figures can be trusted.
+// The sentences at the top of the page, made from the data alone. First comes what puts the results in question: a
+// violation, an invalid run, failed requests, a fault that did not do what was asked. Then how long each protocol was
+// stopped and by which fault, or else how fast it commits, and how the protocols compare.
 
-import { counted } from '../../../format/text.ts';
+import { figureOf, type Group } from '../../../format/groups.ts';
+import { latencyMetricsOf, outageMetricOf } from '../../../format/latency-metrics.ts';
+import { failuresOf, invalidInWords } from '../../../format/reasons.ts';
+import { capitalized, counted, listed } from '../../../format/text.ts';
 import { isViolation } from '../../../judge.ts';
-import type { Figure, Outage, Plan } from '../../../kinds.ts';
+import type { Figure, Summary } from '../../../kinds.ts';
 import { violatedClaims } from '../../../studies/excluded-runs.ts';
 import { formatNumber } from '../../charts/scale.ts';
+import {
+  commonCause,
+  comparisonSentences,
+  MOST_GROUPS,
+  resultSentences,
+  unmetSentences,
+} from '../../conclusions/conclusions.ts';
+import { causedCharges, lengthInWords } from '../../conclusions/fault-account.ts';
+import { causeInWords } from '../../conclusions/fault-words.ts';
+import { durationInWords, medianOf, spreadInWords } from '../../conclusions/spread.ts';
 import { html, type Html } from '../../html/html.ts';
-import { latencyFiguresOf } from '../latency-figures.ts';
-import type { RunGroup } from '../run-group.ts';
+import { countedOf, type RunGroup } from '../run-group.ts';
 
-/** Only a gap that is this many times as long as the steady one counts as an outage. */
-const NOTICEABLE = 1.5;
 const ENOUGH_LABELS = 4;
+
+/** The runs of a set-up that have a result. */
+type Told = Group & { readonly runner: string };
 
 /** sweep: the sentence of a sweep, which stands for all its set-ups. */
 export function headline(groups: readonly RunGroup[], sweep: Html | null): Html {
-  const labels = [...new Set(groups.map(({ label }) => label))];
-  if (sweep === null && labels.length <= ENOUGH_LABELS) return eachLabel(groups, labels);
-  const broken = groups.filter((group) => kindOf(group) === 'void');
-  const named = broken.slice(0, ENOUGH_LABELS);
-  const more = broken.length > named.length ? `; ${broken.length - named.length} more broke theirs` : '';
-  const violations =
-    broken.length === 0 ? null : html`${clausesOf(named.map((group) => clauseOf([group], false)))}${more}. `;
-  return html`${violations}${sweep ?? fromLeastToMost(groups.filter((group) => !broken.includes(group)))}`;
+  const told = toldOf(groups);
+  const first = firstOfEach(told);
+  const isFew = sweep === null && first.length <= ENOUGH_LABELS;
+  const sentences = [
+    violations(groups),
+    ...withoutResult(groups),
+    ...failures(told),
+    ...unmetSentences(groups.flatMap(summariesOf)).slice(0, ENOUGH_LABELS),
+    told.length === 0 ? null : isFew ? results(told) : (sweep ?? fromLeastToMost(told)),
+    ...(isFew ? comparisonSentences(first) : []),
+  ].filter((sentence) => sentence !== null);
+  return joined(sentences, ' ');
 }
 
-function eachLabel(groups: readonly RunGroup[], labels: readonly string[]): Html {
-  const clauses = labels.map((label) => groups.filter((group) => group.label === label));
-  const causes = clauses.flat().map(causeOf);
-  const common = causes.every((cause) => cause !== null && cause === causes[0]) ? (causes[0] ?? null) : null;
-  const cause = common === null ? '' : `${common.charAt(0).toUpperCase()}${common.slice(1)}, `;
-  return html`${cause}${clausesOf(clauses.map((some) => clauseOf(some, common === null)))}.`;
+/** What each fault did to each protocol, as the terminal says it; null without faults. */
+export function findings(groups: readonly RunGroup[]): Html | null {
+  const told = firstOfEach(toldOf(groups));
+  if (told.length > MOST_GROUPS || !told.some(({ runs }) => runs.some(hasFaults))) return null;
+  const sentences = told.flatMap((group) => resultSentences([group]));
+  return html`<ul class="findings">${sentences.map((sentence) => html`<li>${sentence}</li>`)}</ul>`;
 }
 
-function clausesOf(clauses: readonly Html[]): Html {
-  return html`${clauses.map((clause, index) => html`${index === 0 ? null : '; '}${clause}`)}`;
+function summariesOf({ runs }: RunGroup): readonly Summary[] {
+  return runs.map(({ summary }) => summary);
+}
+
+function isVoid(group: RunGroup): boolean {
+  return violatedClaims(summariesOf(group)).length > 0;
+}
+
+function hasFaults({ timeline, outages }: Summary): boolean {
+  return (timeline?.faults ?? outages).length > 0;
+}
+
+function toldOf(groups: readonly RunGroup[]): readonly Told[] {
+  return groups.flatMap((group) => {
+    const runs = countedOf(group.runs).flatMap(({ summary }) => (summary.invalid.length > 0 ? [] : summary));
+    return isVoid(group) || runs.length === 0 ? [] : { label: group.label, runner: group.runner, runs };
+  });
+}
+
+function firstOfEach(told: readonly Told[]): readonly Told[] {
+  return told.filter(({ label }, index) => told.findIndex((group) => group.label === label) === index);
+}
+
+function joined(parts: readonly (Html | string)[], between: string): Html {
+  return html`${parts.map((part, index) => html`${index === 0 ? null : between}${part}`)}`;
+}
+
+function violations(groups: readonly RunGroup[]): Html | null {
+  const broken = groups.filter(isVoid);
+  const clauses = broken
+    .slice(0, ENOUGH_LABELS)
+    .map(
+      (group) =>
+        html`<strong>${group.label}</strong> broke what it claims: ${violatedClaims(summariesOf(group)).join(', ')}`,
+    );
+  const more = broken.length > clauses.length ? `; ${broken.length - clauses.length} more broke theirs` : '';
+  return broken.length === 0 ? null : html`${joined(clauses, '; ')}${more}.`;
+}
+
+function withoutResult(groups: readonly RunGroup[]): readonly string[] {
+  const invalid = groups.filter((group) => !isVoid(group) && toldOf([group]).length === 0);
+  const [because] = invalid.flatMap(summariesOf).flatMap((summary) => invalidInWords(summary) ?? []);
+  if (because === undefined) return [];
+  const names = invalid.map(({ label, runner }) => `${label} on ${runner}`);
+  const who = names.length > ENOUGH_LABELS ? counted(names.length, 'set-up') : listed(names);
+  const several = invalid.flatMap(summariesOf).length > 1;
+  return [
+    `No result for ${who}. ${several ? 'The runs are invalid; in the first,' : 'The run is invalid:'} ${because}.`,
+  ];
+}
+
+function failures(told: readonly Told[]): readonly string[] {
+  const isPlaced = firstOfEach(told).length < told.length;
+  return told
+    .flatMap(({ label, runner, runs }) => {
+      const words = failuresOf(runs);
+      return words === null ? [] : `${label}${isPlaced ? ` on ${runner}` : ''}: ${words}.`;
+    })
+    .slice(0, ENOUGH_LABELS);
+}
+
+function results(told: readonly Told[]): Html {
+  const first = firstOfEach(told);
+  const runs = told.flatMap((group) => group.runs);
+  const elsewhere = (group: Told, words: (other: Told) => string) => {
+    const others = told.filter((other) => other !== group && other.label === group.label);
+    return others.length === 0 ? '' : ` (${others.map((other) => `${words(other)} on ${other.runner}`).join(', ')})`;
+  };
+  if (!told.some((group) => causedCharges(group.runs).length > 0)) {
+    const clauses = first.map(
+      (group) =>
+        html`<strong>${group.label}</strong> ${speedOf(group, runs)}${elsewhere(group, (other) => latencyOf(other, runs))}`,
+    );
+    const isKnown = runs.some(hasFaults) && runs.every(({ timeline }) => timeline !== undefined);
+    return html`${joined(clauses, '; ')}.${isKnown ? ' No fault caused an outage.' : null}`;
+  }
+  const common = commonCause(first);
+  const clauses = first.map((group, place) => {
+    const name = html`<strong>${group.label}</strong>`;
+    const others = elsewhere(group, (other) => downtimeOf(other));
+    const [worst] = causedCharges(group.runs);
+    if (worst === undefined) return html`${name} had no outage${others}`;
+    const cause = common ?? causeInWords(group.runs, worst.outage);
+    const subject = place === 0 ? `${capitalized(cause)} stopped ` : common === null ? `${cause} stopped ` : '';
+    return html`${subject}${name} ${lengthInWords(worst, group.runs, [])}${others}`;
+  });
+  return html`${joined(clauses, common === null ? '; ' : ', ')}.`;
+}
+
+function downtimeOf(group: Group): string {
+  const figure = figureOf(group, 'downtime');
+  return figure.value === 0 ? 'none' : durationInWords(figure);
+}
+
+function figuresOf({ runs }: Group, metric: string): readonly Figure[] {
+  return runs.flatMap(({ metrics }) => metrics[metric] ?? []);
+}
+
+function latencyOf(group: Group, all: readonly Summary[]): string {
+  return inWords(medianOf(figuresOf(group, latencyMetricsOf(all).p50)));
+}
+
+function speedOf(group: Group, all: readonly Summary[]): string {
+  const { p50, optimum } = latencyMetricsOf(all);
+  const figures = figuresOf(group, p50);
+  const median = medianOf(figures);
+  if (median.bound === 'failed') return 'failed most commands';
+  if (median.value === null) return 'answered no command';
+  const optimumMs = optimum === null ? null : figureOf(group, optimum).value;
+  const isOptimum = optimumMs !== null && median.bound === '=' && milliseconds(optimumMs) === inWords(median);
+  const beside = [
+    spreadInWords(figures) ?? [],
+    optimumMs === null || isOptimum ? [] : `optimum ${milliseconds(optimumMs)}`,
+  ].flat();
+  return `commits in ${inWords(median)}${beside.length === 0 ? '' : ` (${beside.join('; ')})`}${isOptimum ? ', the optimum' : ''}`;
 }
 
 /** For many set-ups that have no axis in common. */
-function fromLeastToMost(groups: readonly RunGroup[]): Html | null {
-  const summaries = groups.map(({ shown }) => shown.summary);
-  const hasOutages = summaries.some(({ outages }) => outages.length > 0);
-  const metric = hasOutages ? 'outage' : latencyFiguresOf(summaries).p50;
-  const known = groups
-    .flatMap(({ label, shown }) => {
-      const figure = shown.summary.metrics[metric];
-      const value = figure?.value ?? null;
-      return value === null ? [] : [{ label, value, figure }];
-    })
-    .sort((a, b) => a.value - b.value);
+function fromLeastToMost(told: readonly Told[]): Html | null {
+  const runs = told.flatMap((group) => group.runs);
+  const hasOutages = runs.some(({ metrics }) => (metrics[outageMetricOf(runs)]?.value ?? 0) > 0);
+  const metric = hasOutages ? outageMetricOf(runs) : latencyMetricsOf(runs).p50;
+  const known = told
+    .map((group) => ({ label: group.label, figure: medianOf(figuresOf(group, metric)) }))
+    .filter(({ figure }) => figure.value !== null && figure.bound !== 'failed')
+    .sort((a, b) => (a.figure.value ?? 0) - (b.figure.value ?? 0));
   const [least, most] = [known[0], known.at(-1)];
   if (least === undefined || most === undefined) return null;
-  const what = hasOutages ? 'Outages last' : 'Commits take';
-  const [from, to] = [least, most].map(({ label, figure }) => html`${inWords(figure)} (<strong>${label}</strong>)`) as [
-    Html,
-    Html,
-  ];
-  return html`${what} from ${from} to ${to}.`;
+  const [from, to] = [least, most].map(({ label, figure }) => html`${inWords(figure)} (<strong>${label}</strong>)`);
+  return html`${hasOutages ? 'Outages last' : 'Commits take'} from ${from ?? null} to ${to ?? null}.`;
 }
 
-/** Where several runners ran the same protocol, the figure of the first one is followed by those of the others. */
-function clauseOf(groups: readonly RunGroup[], withCause: boolean): Html {
-  const [first, ...others] = groups as [RunGroup, ...RunGroup[]];
-  const cause = withCause ? causeOf(first) : null;
-  const verb = verbOf(first);
-  const elsewhere = others
-    .filter((group) => verbOf(group) === verb)
-    .map((group) => `${kindOf(group) === 'latency' ? latencyOf(group) : figureOf(group)} on ${group.runner}`);
-  const middle = first.runs.length > 1 && kindOf(first) !== 'void' ? ` (median of ${first.runs.length} runs)` : '';
-  const where = elsewhere.length > 0 ? ` (${elsewhere.join(', ')})` : '';
-  const result = `${verb} ${figureOf(first)}${middle}${where}${cause === null ? '' : ` ${cause}`}`;
-  return html`<strong>${first.label}</strong> ${result}`;
-}
-
-type Kind = 'void' | 'rounds' | 'outage' | 'no outage' | 'latency' | 'nothing';
-
-function kindOf({ runs, shown }: RunGroup): Kind {
-  if (runs.some(({ summary }) => summary.verdicts.some(isViolation))) return 'void';
-  if (shown.summary.outages.length === 0)
-    return shown.summary.metrics['commit.p50']?.value === null ? 'nothing' : 'latency';
-  if (shown.rounds !== null) return 'rounds';
-  const { outageMs, steadyMs, window } = worst(shown.summary.outages);
-  // The commit step of a fault is missing where its longest gap is an ordinary one, but also where no commit ended the
-  // gap.
-  const ordinary = window?.committedMs === null && shown.summary.metrics['outage']?.bound !== '>';
-  return ordinary || outageMs < NOTICEABLE * (steadyMs ?? 0) ? 'no outage' : 'outage';
-}
-
-function verbOf(group: RunGroup): string {
-  const words: { readonly [kind in Kind]: string } = {
-    void: 'broke what it claims:',
-    rounds: 'lost',
-    outage: 'committed nothing for',
-    'no outage': 'kept committing, with no gap longer than',
-    latency: 'commits in',
-    nothing: 'answered',
-  };
-  return words[kindOf(group)];
-}
-
-function figureOf(group: RunGroup): string {
-  const { shown, runs } = group;
-  switch (kindOf(group)) {
-    case 'void':
-      return violatedClaims(runs.map(({ summary }) => summary)).join(', ');
-    case 'rounds':
-      return `${shown.rounds?.lost === 0 ? 'none' : shown.rounds?.lost} of ${shown.rounds?.all} rounds`;
-    case 'outage':
-    case 'no outage': {
-      const atLeast = shown.summary.metrics['outage']?.bound === '>' ? 'more than ' : '';
-      return `${atLeast}${milliseconds(worst(shown.summary.outages).outageMs)}`;
-    }
-    case 'latency': {
-      const median = latencyOf(group);
-      const optimum = shown.summary.metrics['optimum.p50']?.value ?? null;
-      if (optimum === null) return median;
-      return milliseconds(optimum) === median
-        ? `${median}, the optimum`
-        : `${median} (optimum ${milliseconds(optimum)})`;
-    }
-    case 'nothing':
-      return 'no command';
-  }
-}
-
-function latencyOf({ shown: { summary } }: RunGroup): string {
-  return inWords(summary.metrics[latencyFiguresOf([summary]).p50]);
-}
-
-function inWords(figure: Figure | undefined): string {
-  return `${figure?.bound === '>' ? 'more than ' : ''}${milliseconds(figure?.value ?? 0)}`;
+function inWords({ value, bound }: Figure): string {
+  if (value === null || bound === 'failed') return 'no result';
+  return `${bound === '>' ? 'more than ' : ''}${milliseconds(value)}`;
 }
 
 function milliseconds(ms: number): string {
   return `${formatNumber(ms >= 10 ? Math.round(ms) : ms)} ms`;
-}
-
-function worst(outages: readonly Outage[]): Outage {
-  return outages.reduce((most, each) => (each.outageMs > most.outageMs ? each : most));
-}
-
-/**
- * 'when the leader crashed at 5.3 s' or 'under 2 faults'; null without a fault, and where a violation is all that
- * matters.
- */
-function causeOf(group: RunGroup): string | null {
-  const { plan, outages } = group.shown.summary;
-  if (outages.length === 0 || kindOf(group) === 'void') return null;
-  // An outage belongs to a single fault; lost rounds, or the lack of an outage, belong to all of them together.
-  if (outages.length > 1 && kindOf(group) !== 'outage') return `under ${outages.length} faults`;
-  const { fault, index, nodes, atMs } = worst(outages);
-  const at = `at ${formatNumber((atMs - plan.warmupMs) / 1000)} s`;
-  return `when ${whatHappened(plan, fault, index, nodes)} ${at}`;
-}
-
-const DONE: { readonly [action: string]: string } = {
-  crash: 'crashed',
-  pause: 'was paused',
-  stop: 'was stopped',
-  restart: 'was restarted',
-};
-
-function whatHappened(plan: Plan, fault: string, index: number, nodes: readonly string[]): string {
-  const begin = plan.schedule.find((entry) => entry.fault.index === index && entry.fault.phase === 'begin')?.action;
-  const done = begin === undefined ? undefined : DONE[begin.type];
-  if (begin === undefined || done === undefined || !('node' in begin)) return `the fault ${fault} began`;
-  return `${begin.node === 'leader' ? 'the leader' : nodes.join(' and ')} ${done}`;
 }
 
 /** Says in one sentence whether the figures can be trusted. */
