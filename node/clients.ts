@@ -186,7 +186,8 @@ export class Clients {
     waiting.at = leader;
     waiting.mayHappen = true;
     this.#outbox.sendOwn(leader, 'command', waiting.command);
-    if (waiting.origins.has(null)) this.#forwards.sent(leader, waiting.command);
+    if (waiting.origins.has(null) && this.#config.resendsForwards !== false)
+      this.#forwards.sent(leader, waiting.command);
   }
 
   /**

@@ -18,6 +18,8 @@ export type ReplicaConfig = {
   /** The losses that parity frames make up for. Other links get none. */
   readonly parity?: Losses;
   readonly atFollower: 'forward' | 'redirect';
+  /** false: as in earlier versions, only its client repeats a forwarded command. */
+  readonly resendsForwards?: false;
   readonly run: string;
   /** Counts the starts of this node, from 1. */
   readonly life: number;

@@ -105,7 +105,7 @@ export type Plan = {
   readonly compactAfterBytes?: number;
   /** The most time that a simulated node needs for a turn; hunts draw it. Default: none. */
   readonly turnMs?: number;
-  /** Set by the gate for a baseline of an earlier version, whose nodes did not; only the simulator follows it. */
+  /** Set by the gate for a baseline of an earlier version, whose nodes did not. */
   readonly resendsForwards?: false;
   /** What messages cost the processor of a simulated node; absent: nothing. */
   readonly cpu?: CpuCosts;

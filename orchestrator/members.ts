@@ -72,6 +72,7 @@ export function replicaConfigOf(plan: Plan, self: NodeId): Omit<ReplicaConfig, '
     frameBytes: plan.frameBytes,
     ...(plan.parity === undefined ? {} : { parity: plan.parity }),
     atFollower: plan.load.atFollower,
+    ...(plan.resendsForwards === undefined ? {} : { resendsForwards: plan.resendsForwards }),
     run: plan.id,
     ...(plan.compactAfterBytes === undefined ? {} : { compactAfterBytes: plan.compactAfterBytes }),
   };

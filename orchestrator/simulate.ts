@@ -112,7 +112,6 @@ class SimulatedRun {
         fsyncMs: simulatedFsyncMs(plan),
         ...(plan.turnMs === undefined ? {} : { turnMs: plan.turnMs }),
         cpu: plan.cpu,
-        resendsForwards: plan.resendsForwards,
         requestTimeoutMs: plan.load.timeoutMs,
       },
       emit,

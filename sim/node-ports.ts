@@ -21,7 +21,6 @@ export type NodePorts = {
   readonly fsyncMs: number;
   readonly turnMs: number;
   readonly cpu: CpuCosts | undefined;
-  readonly resendsForwards?: boolean | undefined;
   readonly requestTimeoutMs: number;
   readonly detail: Detail;
   readonly bytes: Bytes;

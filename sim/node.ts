@@ -8,7 +8,6 @@ import type { Clock, ClockChange } from '../node/clock.ts';
 import type { Command, CommandId, NodeId, Status } from '../node/contract.ts';
 import { DISK_TRACES } from '../node/disk-fault.ts';
 import type { DiskChange, DiskKept } from '../node/disk-fault.ts';
-import { FORWARD_TIMER } from '../node/forwards.ts';
 import { handOver } from '../node/hand-over.ts';
 import { jsonBytes } from '../node/json-bytes.ts';
 import { randomStream } from '../node/kit/random.ts';
@@ -324,9 +323,7 @@ export class SimulatedNode {
       compact: (entries, done) => {
         if (!isOver()) this.#disk.compact(entries, done);
       },
-      setTimer: (name, afterMs) => {
-        if (name !== FORWARD_TIMER || ports.resendsForwards !== false) timers.setTimer(name, afterMs);
-      },
+      setTimer: (name, afterMs) => timers.setTimer(name, afterMs),
       setAlarm: (name, wallClockMs) => timers.setAlarm(name, wallClockMs),
       clearTimer: (name) => timers.clear(name),
       emit: (event) => {

@@ -42,8 +42,6 @@ export type WorldSpec = {
    */
   readonly turnMs?: number;
   readonly cpu?: CpuCosts | undefined;
-  /** false: as in earlier versions, only its client repeats a forwarded command. */
-  readonly resendsForwards?: boolean | undefined;
   /** A node answers 'unknown' to a command that has waited for this long. */
   readonly requestTimeoutMs: number;
   readonly detail: Detail;
@@ -91,7 +89,6 @@ export class World {
           fsyncMs,
           turnMs,
           cpu: spec.cpu,
-          resendsForwards: spec.resendsForwards,
           requestTimeoutMs,
           detail,
           bytes,

@@ -24,10 +24,10 @@ export function isEarlier(baseline: Baseline | null): boolean {
 
 export function plansAsBefore(experiment: Experiment, request: PlanRequest): readonly Plan[] {
   const variants = experiment.variants.map(withEarlierYcsb);
-  return makePlansAsGiven({ ...experiment, variants }, request).map(({ parity: _, ...plan }) => ({
-    ...plan,
-    resendsForwards: false,
-  }));
+  return makePlansAsGiven({ ...experiment, variants }, request).map((planned) => {
+    const { parity: _, ...plan } = planned;
+    return { ...plan, resendsForwards: false };
+  });
 }
 
 /** A number of keys meant zipf(0.99), and `{ count }` alone meant uniform. */
