@@ -231,6 +231,11 @@ export interface Subject<Options> {
    */
   tick?(options: Options): Tick | null;
   /**
+   * The largest message that it needs with these resolved options, up to 16 MiB. It raises `env.maxMessageBytes` above
+   * the default of 60,000, unless the experiment sets `network.message`.
+   */
+  messageBytes?(options: Options): number;
+  /**
    * By default false. True: `expected` is asked for reads and for writes, which have medians of their own. A function
    * answers for the given options.
    */
@@ -331,6 +336,10 @@ export type Facts = {
   readonly loss?: number;
   /** The bandwidth of the slowest link between nodes; null if none is limited. */
   readonly bytesPerSecond?: number | null;
+  /** The bandwidth of each limited link between nodes; absent if there is none. */
+  readonly linkBytesPerSecond?: { readonly [from: NodeId]: { readonly [to: NodeId]: number } };
+  /** `network.message`, if the experiment sets it. */
+  readonly maxMessageBytes?: number;
   /** After how much silence a node should suspect its leader, where the experiment sets that for all protocols. */
   readonly failureDetectionMs?: number | null;
 };

@@ -12,8 +12,9 @@ import { type Json, protocol } from '../contract.ts';
 import type { Consensus } from './stick/chain.ts';
 import { advice, expected } from './stick/latency.ts';
 import { Literal } from './stick/literal.ts';
-import { DEFAULTS, type Options, resolve, timesOf } from './stick/options.ts';
+import { batchBytesOf, DEFAULTS, type Options, resolve, timesOf } from './stick/options.ts';
 import { Server } from './stick/server.ts';
+import { messageBytesFor } from './stick/sizing.ts';
 import type { DiskEntry } from './stick/state.ts';
 
 export const stick = protocol<Json, Consensus | DiskEntry, Options>({
@@ -34,6 +35,7 @@ export const stick = protocol<Json, Consensus | DiskEntry, Options>({
   epochsRiseWithSlot: true,
   longestPeriodMs: (options) => timesOf(options).roundMs,
   tick: (options) => ({ name: 'round', periodMs: timesOf(options).roundMs }),
+  messageBytes: (options) => messageBytesFor(batchBytesOf(options)),
   resolve,
   expected,
   advice,

@@ -90,7 +90,8 @@ const KEYS: { readonly [path: string]: string } = {
   'network.links': 'changes of single links: "a -> b" one way, "a - b" both ways, * for all',
   'network.schedule': 'changes of links over time that are no faults: steps, ramps, recorded traces, periods',
   'network.frame': 'the largest datagram, header included',
-  'network.message': 'the largest message of a protocol, split into frames',
+  'network.message':
+    'the largest message, split into frames; absent: 60000B, or more if the protocol needs it for the load',
   'network.parity':
     'the loss for which messages of several frames get parity frames; 0%: none; absent: the planned loss of each link',
   clocks: 'the clocks of all nodes; any other key names a node or a region: { n3: { drift: 200ppm } }',

@@ -253,7 +253,7 @@ function planOf(
     links,
     ...(linkSchedule === undefined ? {} : { linkSchedule }),
     network: networkOf(choice, resolved, environment, request),
-    maxMessageBytes: settings.network.message,
+    maxMessageBytes: resolved.maxMessageBytes,
     frameBytes: settings.network.frame,
     ...(system === undefined ? parityOf(environment) : {}),
     fsyncMs: simulated && settings.disk.fsync === 'real' ? SIMULATED_FSYNC_MS : settings.disk.fsync,

@@ -26,6 +26,8 @@ import { linkFacts, loadFacts } from './sizing-facts.ts';
 
 /** How long a flush takes in the simulator when the experiment asks for a real disk. */
 export const SIMULATED_FSYNC_MS = 1;
+/** The largest message, unless the experiment or the protocol asks for another size. */
+const MESSAGE_BYTES = 60_000;
 
 function clockErrorMs(clock: Clock, { run }: Settings, settleMs: number): number {
   const largest = ({ from, to }: Range) => Math.max(Math.abs(from), Math.abs(to));
@@ -49,6 +51,7 @@ function factsOf(environment: Environment, { registry }: Experiment): Facts {
     frameBytes: settings.network.frame,
     load: loadFacts(environment, registry),
     ...linkFacts(environment),
+    ...(settings.network.message === undefined ? {} : { maxMessageBytes: settings.network.message }),
     failureDetectionMs: settings.failureDetection ?? null,
   };
 }
@@ -66,6 +69,7 @@ export type ResolvedOptions = {
   readonly transfersLeadership: boolean;
   readonly learners: boolean;
   readonly readsDiffer: boolean;
+  readonly maxMessageBytes: number;
   /** The experiment sets failureDetection, and the options do not depend on it. */
   readonly ignoresDetection: boolean;
   readonly warnings: readonly string[];
@@ -161,6 +165,7 @@ export function resolveOptions(
     transfersLeadership: transfersLeadership(protocol, options),
     learners: protocol.learners ?? false,
     readsDiffer: readsDiffer(protocol, options),
+    maxMessageBytes: settings.network.message ?? Math.max(MESSAGE_BYTES, protocol.messageBytes?.(options) ?? 0),
     ignoresDetection: ignoresDetection(protocol, merged.options, facts),
     warnings,
   };

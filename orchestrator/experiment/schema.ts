@@ -69,7 +69,14 @@ const network = section({
   /** The largest datagram, with its header. */
   frame: bytes.pipe(z.number().min(576).max(9000)).default(1400),
   /** The largest message of a protocol, which may be split into several datagrams. */
-  message: bytes.pipe(z.number().min(1000).max(1_000_000)).default(60_000),
+  message: bytes
+    .pipe(
+      z
+        .number()
+        .min(1000)
+        .max(16 << 20),
+    )
+    .optional(),
   /** The loss that parity frames make up for; absent: the planned loss of each link. */
   parity: percent.optional(),
 });

@@ -28,10 +28,20 @@ export function loadFacts(environment: Environment, registry: Registry): NonNull
   };
 }
 
-export function linkFacts({ nodes, links }: Environment): Required<Pick<Facts, 'loss' | 'bytesPerSecond'>> {
+export function linkFacts({
+  nodes,
+  links,
+}: Environment): Pick<Facts, 'loss' | 'bytesPerSecond' | 'linkBytesPerSecond'> {
   const between = nodes.flatMap((from) => nodes.flatMap((to) => (from === to ? [] : (links[from.id]?.[to.id] ?? []))));
   const slowestKbit = Math.min(...between.map(({ rateKbit }) => rateKbit ?? Infinity));
+  const limitedFrom = (from: string) =>
+    nodes.flatMap(({ id: to }) => {
+      const rateKbit = from === to ? null : (links[from]?.[to]?.rateKbit ?? null);
+      return rateKbit === null ? [] : [[to, (rateKbit * 1000) / 8] as const];
+    });
+  const linkBytesPerSecond = Object.fromEntries(nodes.map(({ id }) => [id, Object.fromEntries(limitedFrom(id))]));
   return {
+    ...(slowestKbit === Infinity ? {} : { linkBytesPerSecond }),
     // A corrupt frame fails its checksum, so it is lost too.
     loss: Math.max(0, ...between.map(({ lossPct, corruptPct }) => (lossPct + (1 - lossPct / 100) * corruptPct) / 100)),
     bytesPerSecond: slowestKbit === Infinity ? null : (slowestKbit * 1000) / 8,

@@ -2,17 +2,21 @@
 // wait there for its proposal. Nothing here is durable, and no batch has a command that is in the chain.
 
 import type { Command, CommandId, Env, Json, NodeId } from '../../contract.ts';
+import { reportLimit } from '../../kit/limits.ts';
 import type { Chain } from './chain.ts';
-import { delayMs, type Options, timesOf } from './options.ts';
+import { batchBytesOf, delayMs, type Options, timesOf } from './options.ts';
+import { MAX_PENDING } from './sizing.ts';
 
-type OwnEnv = Pick<Env<Json, never, Options>, 'self' | 'options' | 'maxMessageBytes' | 'sizeOf' | 'wallClock'>;
-
-/** The most commands of its own clients that a node keeps, and the most that it collects for one round. */
-export const MAX_PENDING = 20_000;
+type OwnEnv = Pick<
+  Env<Json, never, Options>,
+  'self' | 'options' | 'maxMessageBytes' | 'sizeOf' | 'wallClock' | 'now' | 'trace'
+>;
 
 export class Batches {
   readonly env: OwnEnv;
   readonly chain: Chain;
+  /** The room for entries in a message, and how much of it a batch of several entries may take. */
+  readonly roomBytes: number;
   readonly maxBytes: number;
   /** The most commands in a batch. */
   size = MAX_PENDING;
@@ -23,24 +27,38 @@ export class Batches {
   constructor(env: OwnEnv, chain: Chain, envelopeBytes: number) {
     this.env = env;
     this.chain = chain;
-    this.maxBytes = Math.min(env.options.batchBytes, env.maxMessageBytes - envelopeBytes);
+    this.roomBytes = env.maxMessageBytes - envelopeBytes;
+    this.maxBytes = Math.min(batchBytesOf(env.options), this.roomBytes);
   }
 
   fits(command: Command): boolean {
-    return this.env.sizeOf(command) <= this.maxBytes;
+    return this.env.sizeOf(command) <= this.roomBytes;
   }
 
-  /** As many of these commands as one message can hold. */
-  of(commands: Iterable<Command>, maxBytes = this.maxBytes): readonly Command[] {
+  /** As many of these commands as one batch holds. */
+  of(commands: Iterable<Command>): readonly Command[] {
+    return this.#fill(commands, 0).batch;
+  }
+
+  /** The entries of a proposal in which `reservedBytes` are taken. Reports the limit if it leaves commands waiting. */
+  proposed(commands: Iterable<Command>, reservedBytes = 0): readonly Command[] {
+    const { batch, isFull } = this.#fill(commands, reservedBytes);
+    if (isFull)
+      reportLimit(this.env, batchBytesOf(this.env.options) <= this.roomBytes ? 'batchBytes' : 'network.message');
+    return batch;
+  }
+
+  #fill(commands: Iterable<Command>, reservedBytes: number): { batch: readonly Command[]; isFull: boolean } {
     const batch: Command[] = [];
-    let bytes = 0;
+    let bytes = reservedBytes;
     for (const command of commands) {
       if (this.chain.ids.has(command.id)) continue;
+      if (batch.length === this.size) break;
       bytes += this.env.sizeOf(command) + 1;
-      if (bytes > maxBytes + 1 || batch.length === this.size) break;
+      if (bytes > (batch.length === 0 ? this.roomBytes : this.maxBytes) + 1) return { batch, isFull: true };
       batch.push(command);
     }
-    return batch;
+    return { batch, isFull: false };
   }
 
   /** The first of these rounds whose leader a message reaches before its Phase One, or else the last one. */

@@ -5,17 +5,16 @@
 // either it proposes nothing, unless the end of its chain may be undecided. Then it proposes an empty ProtoConsensus,
 // or the last write before a quiet period could stay undecided for ever.
 
-import type { Command } from '../../contract.ts';
-import { Batches, MAX_PENDING } from './batches.ts';
+import type { Command, CommandId, NodeId } from '../../contract.ts';
+import { Batches } from './batches.ts';
 import type { Consensus } from './chain.ts';
 import type { Membership } from './membership.ts';
 import type { Forwarded } from './messages.ts';
 import { delayMs } from './options.ts';
 import type { Rounds } from './rounds.ts';
+import { ENVELOPE_BYTES, MAX_PENDING } from './sizing.ts';
 import type { State, StickEnv } from './state.ts';
 
-/** Space for the other fields of a message: two references, and a configuration with its change. */
-const ENVELOPE_BYTES = 768;
 /** Batches double in no less time than this: in short rounds they would outgrow a link before its queue shows it. */
 const DOUBLING_MS = 200;
 /**
@@ -36,7 +35,11 @@ export class Entries {
   readonly rounds: Rounds;
   readonly membership: Membership;
   readonly batches: Batches;
+  /** At the start of the last round: the number of decided consensuses, and the oldest pending command. */
   confirmedBefore = 0;
+  oldestBefore: CommandId | undefined;
+  /** Leaders of a failed round from which nothing has arrived since. */
+  silent = new Set<NodeId>();
 
   constructor(parts: Pick<Entries, 'env' | 'state' | 'rounds' | 'membership'>) {
     this.env = parts.env;
@@ -66,12 +69,23 @@ export class Entries {
     this.forward(this.batches.of(this.state.pending.values()), clockRound);
   }
 
+  noteMessage(from: NodeId): void {
+    this.silent.delete(from);
+  }
+
   /**
    * Links that are too slow for full batches delay every other message, too, so that no round would succeed any more.
+   * A failed round is no sign of that if nothing waited for it, or if its leader has been silent since its last one.
    */
   #adaptBatches(): void {
-    const isLost = this.state.confirmed === this.confirmedBefore && this.state.pending.size > 0;
-    this.confirmedBefore = this.state.confirmed;
+    const { confirmed, pending } = this.state;
+    const leader = this.rounds.leaderOf(this.rounds.clockRound - 1);
+    const [oldest] = pending.keys();
+    const isLost = confirmed === this.confirmedBefore && oldest !== undefined && oldest === this.oldestBefore;
+    this.confirmedBefore = confirmed;
+    this.oldestBefore = oldest;
+    if (isLost && this.silent.has(leader)) return;
+    if (isLost && leader !== this.env.self) this.silent.add(leader);
     const { roundMs } = this.state.times;
     const least = roundMs < LONG_ROUND_MS ? 1 : roundMs;
     const grown = Math.ceil(Math.max(least, this.batches.size * (1 + Math.min(1, roundMs / DOUBLING_MS))));
@@ -129,7 +143,7 @@ export class Entries {
         (op.type !== 'reconfigure' || (configuration === null && this.membership.changesNothing(op))),
     );
     const changeBytes = configuration === null ? 0 : env.sizeOf(configuration);
-    const entries = batches.of([...(settled === null ? [] : [settled]), ...ordinary], batches.maxBytes - changeBytes);
+    const entries = batches.proposed([...(settled === null ? [] : [settled]), ...ordinary], changeBytes);
     const returned = this.membership.returned();
     if (entries.length === 0 && configuration === null && returned === null && chain.length === confirmed) return null;
     const proposal = {

@@ -24,11 +24,12 @@
 import type { Command, CommandId, Env, Json, Machine, NodeId, Status } from '../../contract.ts';
 import { ENVELOPE_BYTES } from '../../kit/pages.ts';
 import { type Fields, listOf } from '../../kit/shape.ts';
-import { Batches, MAX_PENDING } from './batches.ts';
+import { Batches } from './batches.ts';
 import { Chain, type Consensus, consensusOf, type Ref, refOf } from './chain.ts';
 import { Leaders } from './leaders.ts';
 import { type Forward, type Forwarded, forwardOf, parserOf } from './messages.ts';
 import { type Options, type Times, timesOf } from './options.ts';
+import { MAX_PENDING } from './sizing.ts';
 
 type Message =
   | { readonly protoconsensus: Consensus }
@@ -200,7 +201,7 @@ export class Literal implements Machine<Json, Consensus> {
   /** Phase One. Without entries there is no consensus in this round. */
   #propose(): void {
     const { env, round, times } = this;
-    const entries = this.batches.of(this.batches.take(round));
+    const entries = this.batches.proposed(this.batches.take(round));
     if (entries.length === 0 || this.votedRound === round) return;
     this.proposal = { round, leader: env.address(env.self), last_consensus: this.chain.head, log_entries: entries };
     this.votedRound = round;

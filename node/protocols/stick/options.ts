@@ -6,6 +6,7 @@
 import type { Facts, Json, NodeId, Problem } from '../../contract.ts';
 import { Problems, type Resolved } from '../../kit/problems.ts';
 import { fieldsOf } from '../../kit/shape.ts';
+import { automaticBatchBytes, capacityWarnings, DEFAULT_BATCH_BYTES, transmissionMs } from './sizing.ts';
 
 export type Delays = { readonly [from: NodeId]: { readonly [to: NodeId]: number } };
 export type Variant = 'report' | 'ack' | 'literal';
@@ -26,8 +27,11 @@ export type Options = {
   readonly fastPath: boolean;
   /** A membership change waits until it does not change the leaders of this many coming rounds. */
   readonly keepLeaders: number;
-  /** The most bytes of entries in one consensus. A message may allow less. */
-  readonly batchBytes: number;
+  /**
+   * The most bytes of entries in one consensus, which always has room for one. 'auto' is 49,152 for `literal`, else
+   * follows from the load and the bandwidth.
+   */
+  readonly batchBytes: 'auto' | number;
   /**
    * One-way delays, by which a node chooses the leader that a forward can still reach. 'auto' takes them from the plan.
    */
@@ -42,7 +46,7 @@ export const DEFAULTS: Options = {
   phaseTwo: 'clock',
   fastPath: false,
   keepLeaders: 0,
-  batchBytes: 49_152,
+  batchBytes: 'auto',
   delaysMs: 'auto',
 };
 
@@ -65,6 +69,11 @@ export function timesOf({ roundMs: given, slackMs, countMs }: Pick<Options, 'rou
     slackMs: slackMs === 'auto' ? SHARES.slack * roundMs : slackMs,
     countMs: countMs === 'auto' ? SHARES.count * roundMs : countMs,
   };
+}
+
+/** Also works for options that were never resolved. */
+export function batchBytesOf({ batchBytes }: Options): number {
+  return batchBytes === 'auto' ? DEFAULT_BATCH_BYTES : batchBytes;
 }
 
 export function oneWayMs(facts: Facts, from: string, to: string): number {
@@ -131,26 +140,28 @@ function networkBoundsOf(facts: Facts): NetworkBounds {
  * round takes 4 d + 2 ε + s for `report`, and P0 + 2 d + max(2 d, d + ε) + s for `ack`. Given values are kept.
  *
  * The fast path shortens only Phase Zero. The count cannot come sooner, because a leader still waits for reports when
- * the round before had no ProtoConsensus.
+ * the round before had no ProtoConsensus. `sendMs` is the time to transmit a batch, which `ack` does twice.
  */
 function shortestTimes(
   { variant, fastPath, ...given }: Options,
   { maxDelayMs, skewMs, fsyncMs }: NetworkBounds,
+  sendMs = 0,
 ): Times {
   const reportsMs = Math.ceil(maxDelayMs + skewMs + 2 * fsyncMs + MARGIN_MS);
-  const votesMs = 2 * maxDelayMs + 4 * fsyncMs + MARGIN_MS;
+  const votesMs = 2 * maxDelayMs + 4 * fsyncMs + sendMs + MARGIN_MS;
   const isAck = variant === 'ack';
   const slackMs =
     given.slackMs === 'auto' ? (isAck || fastPath ? Math.ceil(skewMs + MARGIN_MS) : reportsMs) : given.slackMs;
   const proposedMs = isAck ? slackMs : Math.max(slackMs, reportsMs);
   const countMs = given.countMs === 'auto' ? Math.ceil(proposedMs + votesMs) : given.countMs;
-  const afterMs = isAck ? Math.max(2 * maxDelayMs + 2 * fsyncMs, maxDelayMs + skewMs) : maxDelayMs + skewMs;
+  const afterMs = isAck ? Math.max(2 * maxDelayMs + 2 * fsyncMs, maxDelayMs + skewMs) + sendMs : maxDelayMs + skewMs;
   return { slackMs, countMs, roundMs: Math.ceil(Math.max(countMs, proposedMs + votesMs) + afterMs + MARGIN_MS) };
 }
 
-function plannedTimes(options: Options, network: NetworkBounds): Times {
+function plannedTimes(options: Options, network: NetworkBounds, facts: Facts): Times {
   if (options.variant === 'literal') return timesOf(options);
-  const least = shortestTimes(options, network);
+  const sendMs = transmissionMs(shortestTimes(options, network).roundMs, options.variant === 'ack' ? 2 : 1, facts);
+  const least = shortestTimes(options, network, sendMs);
   if (options.roundMs === 'auto') return least;
   const shares = timesOf(options);
   const slackMs = options.slackMs === 'auto' ? Math.max(shares.slackMs, least.slackMs) : shares.slackMs;
@@ -160,7 +171,15 @@ function plannedTimes(options: Options, network: NetworkBounds): Times {
   return countMs < shares.roundMs ? { roundMs: shares.roundMs, slackMs, countMs } : shares;
 }
 
-function isTime(value: unknown): value is number {
+function plannedBatchBytes(options: Options, times: Times, network: NetworkBounds, facts: Facts): number {
+  if (options.batchBytes !== 'auto' || options.variant === 'literal') return batchBytesOf(options);
+  // A node votes until it enters the next round. In `ack`, the votes must be back, and the batch sent again, by then.
+  const [trips, copies] = options.variant === 'ack' ? [3, 2] : [1, 1];
+  const leftMs = times.roundMs - times.slackMs - trips * (network.maxDelayMs + network.fsyncMs) - network.skewMs;
+  return automaticBatchBytes(times.roundMs, leftMs / copies, facts);
+}
+
+function isNumber(value: unknown): value is number {
   return typeof value === 'number' && Number.isFinite(value);
 }
 
@@ -172,7 +191,7 @@ function errorsIn(options: Options, times: Times, facts: Facts): readonly Proble
     problems.refuse('leader', 'STICK cannot pin a leader: a hash chooses another one each round');
   problems.oneOf('variant', VARIANTS, variant, ', ');
   for (const option of ['roundMs', 'slackMs', 'countMs'] as const) {
-    if (options[option] !== 'auto' && !isTime(options[option]))
+    if (options[option] !== 'auto' && !isNumber(options[option]))
       problems.wrong(option, 'auto or a number of milliseconds', options[option]);
   }
   if (problems.all.length > 0) return problems.all;
@@ -188,7 +207,9 @@ function errorsIn(options: Options, times: Times, facts: Facts): readonly Proble
     problems.refuse('fastPath', `only report has reports that could be left out: take variant: report, not ${variant}`);
   if (!Number.isInteger(keepLeaders) || keepLeaders < 0 || keepLeaders > MAX_KEPT_LEADERS)
     problems.refuse('keepLeaders', `is a whole number of rounds from 0 to ${MAX_KEPT_LEADERS}, not ${keepLeaders}`);
-  if (!(batchBytes >= MIN_BATCH_BYTES))
+  if (batchBytes !== 'auto' && !isNumber(batchBytes))
+    problems.wrong('batchBytes', 'auto or a number of bytes', batchBytes);
+  else if (batchBytesOf(options) < MIN_BATCH_BYTES)
     problems.refuse(
       'batchBytes',
       `a consensus holds at least one entry, for which ${MIN_BATCH_BYTES} bytes are little, not ${batchBytes}`,
@@ -198,17 +219,21 @@ function errorsIn(options: Options, times: Times, facts: Facts): readonly Proble
   return problems.all;
 }
 
-/** Called when a run is planned. Returns errors for impossible values, and warnings if a round is too short. */
+/** Returns errors for impossible values, and warnings if rounds are too short or too small. */
 export function resolve(options: Options, facts: Facts): Resolved<Options> {
   const network = networkBoundsOf(facts);
-  const times = plannedTimes(options, network);
+  const times = plannedTimes(options, network, facts);
   const errors = errorsIn(options, times, facts);
   const delaysMs = options.delaysMs === 'auto' ? delaysOf(facts) : options.delaysMs;
   if (errors.length > 0) return { options: { ...options, delaysMs }, problems: errors };
-  const resolved = { ...options, ...times, delaysMs };
+  const batchBytes = plannedBatchBytes(options, times, network, facts);
+  const resolved = { ...options, ...times, batchBytes, delaysMs };
   const isSlackOpen = options.slackMs === 'auto' && options.variant !== 'literal';
   const leastSlackMs = isSlackOpen ? shortestTimes(options, network).slackMs : 0;
-  return { options: resolved, problems: timingWarnings(resolved, facts, leastSlackMs) };
+  return {
+    options: resolved,
+    problems: [...timingWarnings(resolved, facts, leastSlackMs), ...capacityWarnings(times.roundMs, batchBytes, facts)],
+  };
 }
 
 /**

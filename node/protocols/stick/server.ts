@@ -49,6 +49,7 @@ export class Server implements Machine<Json, DiskEntry> {
 
   message(from: NodeId, json: Json): void {
     const message = parse(json);
+    this.entries.noteMessage(from);
     if (message?.type === 'hello') this.rounds.noteHeard(from, message.body.round);
     else if (message !== null) this.voting.notePresence(from, message);
     this.tick();
