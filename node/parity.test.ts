@@ -88,7 +88,6 @@ describe('parity frames', () => {
           const body = reassembler.add({ ...header, frame: (first % 7) + part, part, parts, chunk }, 0);
           if (body instanceof Uint8Array) expect(body.length).toBeLessThanOrEqual(400);
         }
-        expect(reassembler.begun.size).toBeLessThanOrEqual(16);
         for (const { bytes } of reassembler.begun.values()) expect(bytes).toBeLessThanOrEqual(400 + 300);
       }),
       { numRuns: 30 },

@@ -158,11 +158,24 @@ describe('a run with a secret', () => {
 describe('reassembly', () => {
   test('a lost frame loses the message, and its memory is bounded', () => {
     const reassembler = new Reassembler(60_000);
-    for (let message = 0; message < 100; message++) {
+    for (let message = 0; message < 1100; message++) {
       const frames = encodeFrames(header, message * 100, NODE_BYTES.encode('y'.repeat(500)), 200, NODE_BYTES);
       for (const frame of frames.slice(1)) expect(reassembler.add(partOf(frame), message)).toBeNull();
     }
     expect(reassembler.begun.size).toBe(reassembler.maxMessages);
+  });
+
+  test('many messages may be interleaved, and large incomplete ones are limited by their bytes', () => {
+    const reassembler = new Reassembler(60_000);
+    const add = (message: number, part: number, parts: number, bytes: number) =>
+      reassembler.add({ ...header, frame: 10 * message + part, part, parts, chunk: new Uint8Array(bytes) }, 0);
+    const messages = Array.from({ length: 500 }, (_, index) => index);
+    for (const message of messages) add(message, 0, 2, 100);
+    expect(messages.filter((message) => add(message, 1, 2, 100) !== null)).toHaveLength(500);
+    for (const part of [0, 1]) for (const message of messages) add(message, part, 3, 25_000);
+    const held = [...reassembler.begun.values()].reduce((sum, { bytes }) => sum + bytes, 0);
+    expect(held).toBeLessThanOrEqual(reassembler.maxHeldBytes);
+    expect(held).toBeGreaterThan(reassembler.maxHeldBytes / 2);
   });
 
   test('a begun message is given up after its time', () => {

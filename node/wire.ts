@@ -284,20 +284,26 @@ function incomplete(parts: number, sinceMs: number): Incomplete {
 /** How many complete messages are remembered, so that their spare frames do not displace incomplete ones. */
 const REMEMBERED = 256;
 
+/** What an incomplete message holds for each of its parts, besides the chunks. */
+const SLOT_BYTES = 64;
+
 /**
- * Reassembles the messages of one peer. At most maxMessages are incomplete at a time, each of up to maxMessageBytes
- * (and the padding of one chunk) and no older than maxAgeMs.
+ * Reassembles the messages of one peer. Each has up to maxMessageBytes (and the padding of one chunk). The oldest
+ * incomplete ones are dropped beyond maxMessages, maxHeldBytes or maxAgeMs.
  */
 export class Reassembler {
   readonly maxMessageBytes: number;
-  readonly maxMessages = 16;
+  readonly maxMessages = 1024;
+  readonly maxHeldBytes: number;
   readonly maxAgeMs = 10_000;
   begun = new Map<string, Incomplete>();
   /** The latest complete messages, and whether parity restored a part of them. */
   readonly #complete = new Map<string, boolean>();
+  #heldBytes = 0;
 
   constructor(maxMessageBytes: number) {
     this.maxMessageBytes = maxMessageBytes;
+    this.maxHeldBytes = Math.max(8 << 20, 4 * maxMessageBytes);
   }
 
   /** Returns the whole body when enough parts have arrived, null until then, and 'oversized' if it is too large. */
@@ -309,28 +315,42 @@ export class Reassembler {
     if (message === undefined) {
       const wasRestored = this.#complete.get(key);
       if (wasRestored === true || (wasRestored === false && part.part >= part.parts)) return null;
-      this.#makeRoom(nowMs);
       message = incomplete(part.parts, nowMs);
       this.begun.set(key, message);
-    }
+    } else this.#heldBytes -= heldBy(message);
     store(message, part);
+    this.#heldBytes += heldBy(message);
     if (message.bytes - (message.missing > 0 ? message.paddingBytes : 0) > this.maxMessageBytes) {
-      this.begun.delete(key);
+      this.#drop(key, message);
       return 'oversized';
     }
-    if (message.missing > 0) return null;
-    this.begun.delete(key);
+    if (message.missing > 0) {
+      this.#makeRoom(nowMs, message);
+      return null;
+    }
+    this.#drop(key, message);
     this.#complete.set(key, message.restored);
     if (this.#complete.size > REMEMBERED) this.#complete.delete(this.#complete.keys().next().value as string);
     return joined(message);
   }
 
-  #makeRoom(nowMs: number): void {
+  #makeRoom(nowMs: number, growing: Incomplete): void {
     for (const [key, message] of this.begun) {
-      if (this.begun.size < this.maxMessages && nowMs - message.sinceMs <= this.maxAgeMs) break;
-      this.begun.delete(key);
+      if (message === growing) continue;
+      const hasRoom = this.begun.size <= this.maxMessages && this.#heldBytes <= this.maxHeldBytes;
+      if (hasRoom && nowMs - message.sinceMs <= this.maxAgeMs) break;
+      this.#drop(key, message);
     }
   }
+
+  #drop(key: string, message: Incomplete): void {
+    this.begun.delete(key);
+    this.#heldBytes -= heldBy(message);
+  }
+}
+
+function heldBy({ bytes, chunks }: Incomplete): number {
+  return bytes + SLOT_BYTES * chunks.length;
 }
 
 function store(message: Incomplete, { part, parts, chunk }: Part): void {

@@ -33,6 +33,7 @@ export const benchOf =
       joining: false,
       options: { ...DEFAULTS, variant: 'literal', ...options },
       address: (id: NodeId) => `10.0.0.${id.slice(1)}`,
+      now: () => clock.ms,
       wallClock: () => clock.ms,
       persist: (...entries: Json[]) => effects.push({ type: 'persist', entries }),
       send: (to: NodeId | readonly NodeId[], message: Json) =>

@@ -202,7 +202,7 @@ export const STICK_PLANTS: readonly Plant[] = [
     scenario: 'forwards',
     file: '/node/protocols/stick/entries.ts',
     beyondHunts: 'no claim is violated: clients repeat the command, and it is forwarded again',
-    from: '      this.forward(this.batches.of(this.state.pending.values()), clockRound);\n',
+    from: '      this.forward(this.#toRepeat(), clockRound);\n',
     to: '',
   },
   {

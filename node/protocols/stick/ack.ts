@@ -70,8 +70,9 @@ export class Ack {
         if (body.leader === this.env.address(from)) this.candidate = later(this.candidate, from, body);
         return;
       case 'consensus':
-        if (body.leader === this.env.address(from)) this.publication = later(this.publication, from, body);
-        return;
+        if (body.leader !== this.env.address(from)) return;
+        this.publication = later(this.publication, from, body);
+        return this.catchUp.keepOrphan(body);
       case 'vote':
         if (body.hash === this.open?.hash && !this.open.published) this.open.votes.add(from);
         return;

@@ -62,12 +62,12 @@ export class Batches {
   }
 
   /** The first of these rounds whose leader a message reaches before its Phase One, or else the last one. */
-  reachable(first: number, last: number, leaderOf: (round: number) => NodeId): number {
+  reachable(first: number, last: number, leaderOf: (round: number) => NodeId, sendMs = 0): number {
     const { options, self } = this.env;
     const { roundMs, slackMs } = timesOf(options);
-    const nowMs = this.env.wallClock();
+    const sentMs = this.env.wallClock() + sendMs;
     let round = first;
-    while (round < last && nowMs + delayMs(options, self, leaderOf(round)) > round * roundMs + slackMs) round++;
+    while (round < last && sentMs + delayMs(options, self, leaderOf(round)) > round * roundMs + slackMs) round++;
     return round;
   }
 

@@ -3,6 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Command, Env, Json } from '../../contract.ts';
 import { sha256 } from '../../kit/hash.ts';
+import { FetchPace, Orphans } from './backlog.ts';
 import { refTo } from './chain.ts';
 import type { Consensus, Ref } from './chain.ts';
 import { DEFAULTS } from './options.ts';
@@ -359,4 +360,46 @@ test('a replaced branch takes its configurations and returns with it, and no ear
   const { state } = server([kept, lost]).machine;
   state.accept(1, [consensus(3, kept)]);
   expect([state.members, state.chain.recoveryOf('n2')]).toEqual([['n1', 'n4'], 7]);
+});
+
+describe('a node that is far behind', () => {
+  const long = rising(12);
+  const at = (round: number) => long[round - 1] as Consensus;
+
+  test('has one fetch in flight, for what it lacks before the proposals that arrived meanwhile', () => {
+    const { machine, taken, rounds, committed } = server([one], 1);
+    for (const round of [10, 11]) machine.catchUp.keepOrphan(at(round));
+    for (const from of ['n2', 'n3']) machine.catchUp.fetch(from, refTo(at(11)));
+    expect(taken()).toEqual([['n2', { fetch: { round: 9, from: [refTo(one)], to: refTo(at(9)), bytes: 16_384 } }]]);
+    machine.catchUp.receiveCatchup('n2', catchup(refTo(at(9)), long.slice(1, 9), refTo(at(11))));
+    expect([rounds().at(-1), committed.at(-1), taken(), machine.catchUp.orphans.bytes]).toEqual([11, 11, [], 0]);
+  });
+
+  test('gets as many bytes as it asks for, at least one consensus, and nothing beyond its goal', () => {
+    const answer = (to: number, bytes: number) => {
+      const { machine, taken } = server(long, 12);
+      machine.catchUp.answerFetch('n2', { from: [refTo(one)], to: refTo(at(to)), bytes });
+      return taken().flatMap(([, message]) => (message as { catchup: { consensuses: Json[] } }).catchup.consensuses)
+        .length;
+    };
+    expect([answer(9, 16_384), answer(9, 3 * (BYTES + 1)), answer(9, 0)]).toEqual([8, 3, 1]);
+  });
+
+  test('doubles quick answers, and after a timeout halves them and waits twice as long', () => {
+    const pace = new FetchPace(20);
+    const asks = (nowMs: number) => (pace.admit('n2', nowMs) ? pace.bytes : null);
+    expect([0, 199, 200, 599, 600].map(asks)).toEqual([16_384, null, 8192, null, 4096]);
+    pace.answered('n2', true, 610);
+    expect(asks(610)).toBe(8192);
+    pace.answered('n2', true, 900);
+    expect(asks(900)).toBe(8192);
+  });
+
+  test('keeps the newest 64 MiB of proposals, until they are decided', () => {
+    const orphans = new Orphans();
+    for (const round of [2, 3, 4, 5]) orphans.add(at(round), 20 << 20);
+    expect(orphans.gapBefore(refTo(at(5)))).toEqual(refTo(at(2)));
+    orphans.forgetUpTo(3);
+    expect([orphans.takeAfter(refTo(at(2))), orphans.takeAfter(refTo(at(3)))]).toEqual([[], [at(4), at(5)]]);
+  });
 });

@@ -5,9 +5,11 @@ import type { NodeId } from '../../contract.ts';
 import { ENVELOPE_BYTES } from '../../kit/pages.ts';
 import { Repeats } from '../../kit/repeats.ts';
 import { type Offer, type StateFetch, type StatePart, StateTransfer } from '../../kit/state-transfer.ts';
+import { FetchPace, FIRST_ANSWER_BYTES, Orphans } from './backlog.ts';
 import { type Consensus, type Ref, refTo } from './chain.ts';
 import { type Catchup, type Fetch, isBelow, NO_BALLOT, type Waiting } from './messages.ts';
 import type { Rounds } from './rounds.ts';
+import { SMALL_BYTES } from './sizing.ts';
 import type { Snapshot, State, StickEnv } from './state.ts';
 
 /** Shorter rounds are too short for the parts of a snapshot: what is asked for twice delays what is on its way. */
@@ -16,6 +18,8 @@ const TRANSFER_TICK_MS = 50;
 const MAX_BRANCH = 1000;
 /** The most messages in answer to one fetch. */
 const MAX_PARTS = 8;
+/** A node that lacks more rounds than this is far behind, and paces its fetches. Others ask whoever is ahead. */
+const NEAR_ROUNDS = 3;
 
 export class CatchUp {
   readonly env: StickEnv;
@@ -29,6 +33,8 @@ export class CatchUp {
   /** The fetches sent in this round, so that none is repeated. */
   asked = new Set<string>();
   readonly repeats = new Repeats();
+  readonly orphans = new Orphans();
+  readonly pace: FetchPace;
   /** Brings snapshots to nodes that need forgotten consensuses. Its slots are the rounds of decided consensuses. */
   readonly transfer: StateTransfer;
   /** The last node that knew more than this one during a transfer. */
@@ -39,6 +45,7 @@ export class CatchUp {
     this.state = parts.state;
     this.rounds = parts.rounds;
     this.transfer = new StateTransfer(this.env);
+    this.pace = new FetchPace(this.state.times.roundMs);
   }
 
   /** Asks a node for the chain up to a consensus, or, with null, up to whatever is decided there. */
@@ -50,11 +57,37 @@ export class CatchUp {
     }
     const known = this.branch?.head ?? this.state.chain.head;
     const name = `${from} ${known.hash} ${to?.hash}`;
-    if (this.asked.has(name)) return;
+    const isPaced = this.#isFarBehind(to?.round ?? this.rounds.clockRound);
+    if (isPaced ? !this.pace.admit(from, this.env.now()) : this.asked.has(name)) return;
     this.asked.add(name);
-    const { confirmedRef } = this.state;
+    const { confirmedRef, chain } = this.state;
     const ends = known.hash === confirmedRef.hash ? [known] : [known, confirmedRef];
-    this.env.sendBeforeDurable(from, { fetch: { round: this.rounds.round, from: ends, to } });
+    const gap = to === null ? null : this.orphans.gapBefore(to);
+    const wanted = gap !== null && chain.lengths.has(gap.hash) ? to : gap;
+    const size = isPaced ? { bytes: this.pace.bytes } : {};
+    this.env.sendBeforeDurable(from, { fetch: { round: this.rounds.round, from: ends, to: wanted, ...size } });
+  }
+
+  /** An empty chain has no round to compare with; its first answer is small, and gives it one. */
+  #isFarBehind(round: number): boolean {
+    const { head } = this.state.chain;
+    return head.round > 0 && round > head.round + NEAR_ROUNDS;
+  }
+
+  /** Keeps a consensus that another node could send in a `catchup`, if fetching it again later would be costly. */
+  keepOrphan(consensus: Consensus): void {
+    if (consensus.round <= this.state.head.round) return;
+    const bytes = this.env.sizeOf(consensus);
+    if (bytes > SMALL_BYTES || this.#isFarBehind(consensus.last_consensus.round)) this.orphans.add(consensus, bytes);
+  }
+
+  /** Stores the orphans that continue the chain, as if they had been fetched. */
+  adoptOrphans(): void {
+    const { chain } = this.state;
+    const run = this.orphans.takeAfter(chain.head);
+    if (run.length === 0) return;
+    this.#take(chain.length, run, 0);
+    this.state.confirmTo(chain.lengths.get(run.at(-1)?.confirmed?.hash ?? '') ?? 0);
   }
 
   /** Stores a proposal behind its parent, unless that is missing and has to be fetched, or a decided one is there. */
@@ -75,6 +108,7 @@ export class CatchUp {
     const { members, times } = this.state;
     this.asked.clear();
     this.branch = null;
+    this.orphans.forgetUpTo(this.state.confirmedRef.round);
     if (clockRound % Math.ceil(TRANSFER_TICK_MS / times.roundMs) === 0) this.tickTransfer();
     if (!this.state.isActiveMember) this.fetch(members[clockRound % members.length] as NodeId, null);
   }
@@ -89,10 +123,12 @@ export class CatchUp {
    * Answers with what follows the first consensus of `from` that this chain contains, in up to eight messages, or with
    * a snapshot if that is forgotten.
    */
-  answerFetch(by: NodeId, { from, to }: Fetch): void {
+  answerFetch(by: NodeId, { from, to, bytes }: Fetch): void {
     const { env } = this;
     const { chain } = this.state;
-    const length = to === null ? this.state.confirmed : Math.max(this.state.confirmed, chain.lengths.get(to.hash) ?? 0);
+    const wanted = to === null ? undefined : chain.lengths.get(to.hash);
+    // A node that is far behind has what follows `to` among its orphans.
+    const length = bytes !== undefined && wanted !== undefined ? wanted : Math.max(this.state.confirmed, wanted ?? 0);
     const known = from.find(({ hash }) => chain.lengths.has(hash));
     if (known === undefined) {
       // The last one is decided. If it is older than what this chain has, it is forgotten here.
@@ -101,24 +137,35 @@ export class CatchUp {
         this.#sendParts(by, [this.transfer.offer(round + 1, () => this.#offer())]);
       return;
     }
-    const parts: Consensus[][] = [];
-    let bytes = Infinity;
-    for (const consensus of chain.after(known, length)) {
-      const size = env.sizeOf(consensus) + 1;
-      bytes += size;
-      if (bytes > env.maxMessageBytes) {
-        if (parts.length === MAX_PARTS) break;
-        parts.push([]);
-        bytes = ENVELOPE_BYTES + size;
-      }
-      parts.at(-1)?.push(consensus);
-    }
+    const parts = this.#pages(chain.after(known, length), bytes);
     const last = parts.at(-1)?.at(-1);
     if (last === undefined) parts.push([]);
-    else if (!this.repeats.admit(by, known.round + 1, last.round, env.now())) return;
+    else if (bytes === undefined && !this.repeats.admit(by, known.round + 1, last.round, env.now())) return;
     const [round, confirmed] = [this.rounds.round, this.state.confirmedRef];
     for (const [index, consensuses] of parts.entries())
       this.state.send(by, { catchup: { round, to, consensuses, confirmed, left: parts.length - 1 - index } });
+  }
+
+  /** The messages of an answer, with at least one consensus. A paced one has several, each of which shows progress. */
+  #pages(consensuses: readonly Consensus[], pacedBytes: number | undefined): Consensus[][] {
+    const { env } = this;
+    const pageBytes = Math.min(env.maxMessageBytes, ENVELOPE_BYTES + (pacedBytes ?? Infinity) / (MAX_PARTS / 2));
+    const pages: Consensus[][] = [];
+    let leftBytes = pacedBytes ?? FIRST_ANSWER_BYTES;
+    let bytes = Infinity;
+    for (const consensus of consensuses) {
+      const size = env.sizeOf(consensus) + 1;
+      leftBytes -= size;
+      if (leftBytes < 0 && pages.length > 0) break;
+      bytes += size;
+      if (bytes > pageBytes) {
+        if (pages.length === MAX_PARTS) break;
+        pages.push([]);
+        bytes = ENVELOPE_BYTES + size;
+      }
+      pages.at(-1)?.push(consensus);
+    }
+    return pages;
   }
 
   /**
@@ -156,6 +203,7 @@ export class CatchUp {
   /** Everything here that a newer snapshot does not contain is undecided, and has a lower ballot. */
   receiveSnapshot(from: NodeId, part: StatePart): void {
     const { fetch, state } = this.transfer.receive(from, part, this.state.confirmedRef.round);
+    this.pace.open = null;
     if (fetch !== null) this.#askParts(from, fetch);
     if (state === null) return;
     const snapshot = state as unknown as Snapshot;
@@ -165,12 +213,18 @@ export class CatchUp {
       this.env.checkpoint(this.state.summary());
     }
     this.state.confirmTo(snapshot.length);
+    this.adoptOrphans();
   }
 
   /** An answer without consensuses only says what is decided. */
   receiveCatchup(from: NodeId, { to, consensuses, confirmed, left }: Catchup): void {
     const { chain } = this.state;
-    if (consensuses.length > 0 && !this.#follows(consensuses, confirmed)) return;
+    this.pace.answered(from, left === 0, this.env.now());
+    if (consensuses.length > 0 && !this.#follows(consensuses, confirmed)) {
+      for (const consensus of consensuses) this.keepOrphan(consensus);
+      return;
+    }
+    this.adoptOrphans();
     const length = chain.lengths.get(confirmed.hash) ?? 0;
     if (length > this.state.confirmed) {
       // A node that gets on like this needs no snapshot.

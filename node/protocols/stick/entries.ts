@@ -10,7 +10,7 @@ import { Batches } from './batches.ts';
 import type { Consensus } from './chain.ts';
 import type { Membership } from './membership.ts';
 import type { Forwarded } from './messages.ts';
-import { delayMs } from './options.ts';
+import { delayMs, sendMsOf } from './options.ts';
 import type { Rounds } from './rounds.ts';
 import { ENVELOPE_BYTES, MAX_PENDING } from './sizing.ts';
 import type { State, StickEnv } from './state.ts';
@@ -22,6 +22,8 @@ const DOUBLING_MS = 200;
  * to jitter and dead leaders, and long ones are too few to make up for that by doubling.
  */
 const LONG_ROUND_MS = 50;
+/** Entries that occupy a limited link for longer than this are not sent twice as a precaution. */
+const SPARE_COPY_MS = 5;
 /** How many rounds ahead to look for a leader that a forward can reach in time. */
 const MAX_ROUNDS_AHEAD = 16;
 /**
@@ -40,6 +42,8 @@ export class Entries {
   oldestBefore: CommandId | undefined;
   /** Leaders of a failed round from which nothing has arrived since. */
   silent = new Set<NodeId>();
+  /** On limited links: the commands that were forwarded for this or a later round, with that round. */
+  underWay = new Map<CommandId, number>();
 
   constructor(parts: Pick<Entries, 'env' | 'state' | 'rounds' | 'membership'>) {
     this.env = parts.env;
@@ -54,7 +58,7 @@ export class Entries {
     for (const command of batch) {
       if (this.state.pending.size >= MAX_PENDING || !this.batches.fits(command)) this.env.reject(command.id, 'busy');
       else if (this.membership.removesEveryMember(command)) this.env.reject(command.id, 'malformed');
-      else {
+      else if (!this.membership.holds(command)) {
         this.state.pending.set(command.id, command);
         if (!this.state.chain.ids.has(command.id)) fresh.push(command);
       }
@@ -66,7 +70,19 @@ export class Entries {
     const { clockRound } = this.rounds;
     this.batches.forgetBefore(clockRound);
     this.#adaptBatches();
-    this.forward(this.batches.of(this.state.pending.values()), clockRound);
+    for (const [id, round] of this.underWay) if (round < clockRound) this.underWay.delete(id);
+    this.forward(this.#toRepeat(), clockRound);
+  }
+
+  #toRepeat(): readonly Command[] {
+    const { pending } = this.state;
+    const batch = this.batches.of(pending.values());
+    if (this.#sendMs(batch) <= SPARE_COPY_MS) return batch;
+    return this.batches.of([...pending.values()].filter(({ id }) => !this.underWay.has(id)));
+  }
+
+  #sendMs(commands: readonly Command[]): number {
+    return sendMsOf(this.env.options, () => this.env.sizeOf(commands));
   }
 
   noteMessage(from: NodeId): void {
@@ -101,9 +117,12 @@ export class Entries {
     const entries = given.filter(({ id }) => !this.state.chain.ids.has(id));
     if (entries.length === 0) return;
     const { env, rounds } = this;
-    const round = this.batches.reachable(fromRound, fromRound + MAX_ROUNDS_AHEAD, (each) => rounds.leaderOf(each));
+    const sendMs = this.#sendMs(entries);
+    const leaderOf = (each: number) => rounds.leaderOf(each);
+    const round = this.batches.reachable(fromRound, fromRound + MAX_ROUNDS_AHEAD, leaderOf, sendMs);
     this.#forwardFor(round, entries);
-    if (delayMs(env.options, env.self, rounds.leaderOf(round)) > this.state.times.slackMs)
+    if (sendMs > 0) for (const { id } of entries) this.underWay.set(id, round);
+    if (sendMs <= SPARE_COPY_MS && delayMs(env.options, env.self, leaderOf(round)) > this.state.times.slackMs)
       this.#forwardFor(round + 1, entries);
   }
 

@@ -1,7 +1,7 @@
 // Tests of how `literal` forwards, keeps and proposes commands.
 
 import { describe, expect, test } from 'vitest';
-import { benchOf, consensus, GENESIS, put } from '../../../test/literal-bench.ts';
+import { benchOf, FIVE, consensus, GENESIS, put } from '../../../test/literal-bench.ts';
 import type { Json } from '../../contract.ts';
 import { Literal } from './literal.ts';
 
@@ -71,9 +71,9 @@ describe('forwards', () => {
   });
 
   test('of a command that no message can hold are refused at once', () => {
-    const { machine, taken } = bench('n1', 5, { batchBytes: 50 });
+    const { machine, taken } = bench('n1', 5);
     taken();
-    machine.commands([{ id: 'c1:1', op: { type: 'put', key: 'k', value: 'x'.repeat(80) } }]);
+    machine.commands([{ id: 'c1:1', op: { type: 'put', key: 'k', value: 'x'.repeat(60_000) } }]);
     expect(taken()).toEqual([{ type: 'reject', id: 'c1:1' }]);
   });
 
@@ -90,16 +90,21 @@ describe('forwards', () => {
     expect(leader.machine.batches.collected.get(6)?.size).toBe(20_000);
   });
 
-  test('fill a message to the last byte', () => {
+  test('fill a batch to the last byte, and one entry may exceed it', () => {
     const bytes = JSON.stringify(put('c1:1')).length;
     const sizes = (batchBytes: number) => {
       const { machine, sends } = bench('n1', 5, { batchBytes });
       machine.commands([put('c1:1'), put('c1:2')]);
       return sends().map(({ message }) => (message as { forward: { log_entries: Json[] } }).forward.log_entries.length);
     };
-    expect([sizes(2 * bytes + 1), sizes(2 * bytes), sizes(bytes), sizes(bytes - 1)]).toEqual([[2], [1, 1], [1, 1], []]);
-    const collected = (batchBytes: number) => {
-      const { machine } = bench('n5', 6, { batchBytes });
+    expect([sizes(2 * bytes + 1), sizes(2 * bytes), sizes(bytes), sizes(bytes - 1)]).toEqual([
+      [2],
+      [1, 1],
+      [1, 1],
+      [1, 1],
+    ]);
+    const collected = (roomBytes: number) => {
+      const { machine } = bench('n5', 6, {}, [], { ...FIVE, maxMessageBytes: 512 + roomBytes });
       machine.message('n1', { forward: { round: 6, last_consensus: GENESIS, log_entries: [put('c1:1')] } });
       return machine.batches.collected.get(6)?.size;
     };

@@ -4,9 +4,13 @@
 // A membership change takes two entries. The first is the new configuration, which applies at once, together with the
 // earlier ones. When it is decided, the current leader proposes the second, the command itself. When that commits, a
 // majority of the new members has the whole chain, and removed nodes are no longer needed.
+//
+// With `strictReconfigCheck`, a change needs a live majority of the new members. A forwarded change can no longer be
+// refused, so the node that the client asked checks first. It does not hear every node in every round, and pings them.
 
-import type { Command, NodeId, Reconfigure } from '../../contract.ts';
+import type { Command, CommandId, NodeId, Reconfigure } from '../../contract.ts';
 import type { Configuration, Return } from './chain.ts';
+import { haveMajorities } from './configurations.ts';
 import { leaderOf } from './leaders.ts';
 import type { Hello } from './messages.ts';
 import type { Rounds } from './rounds.ts';
@@ -14,6 +18,9 @@ import type { State, StickEnv } from './state.ts';
 
 /** A joining node must know everything that was decided this many rounds ago. */
 const JOIN_ROUNDS = 4;
+/** A change is refused after the pings of this many rounds, and no sooner than this: pings may be lost or late. */
+const CHECK_ROUNDS = 3;
+const CHECK_MS = 200;
 
 export class Membership {
   readonly env: StickEnv;
@@ -23,6 +30,8 @@ export class Membership {
   joinerConfirmed = new Map<NodeId, number>();
   /** The numbers of nodes that have lost their disks and have no vote. */
   returning = new Map<NodeId, number>();
+  /** Changes of this node's clients that wait for answers to pings, and for how many more rounds. */
+  checked = new Map<CommandId, { readonly command: Command<Reconfigure>; roundsLeft: number }>();
 
   constructor(parts: Pick<Membership, 'env' | 'state' | 'rounds'>) {
     this.env = parts.env;
@@ -63,6 +72,7 @@ export class Membership {
         members.length > 0 &&
         this.env.sizeOf(configuration) < maxBytes &&
         op.add.every((node) => this.#isReady(node)) &&
+        this.#hasLiveMajority(op) &&
         this.#keepsLeaders(members)
       )
         return configuration;
@@ -84,6 +94,55 @@ export class Membership {
           .between(chain.forgotten, confirmed)
           .every(({ round }) => round <= knows || round >= this.rounds.round - JOIN_ROUNDS))
     );
+  }
+
+  /** Added nodes count as live, because the leader waits until they are. */
+  #hasLiveMajority(op: Reconfigure): boolean {
+    if (!this.env.options.strictReconfigCheck) return true;
+    const { clockRound } = this.rounds;
+    const isLive = (id: NodeId) =>
+      id === this.env.self
+        ? this.state.hasVote
+        : !this.state.members.includes(id) || (this.rounds.isHeard(id, clockRound) && !this.returning.has(id));
+    return haveMajorities([{ members: this.#membersAfter(op) }], isLive);
+  }
+
+  /** A change that has begun can no longer be refused. */
+  #mayPass({ id, op }: Command<Reconfigure>): boolean {
+    const { chain, pending, configurations } = this.state;
+    const hasBegun = pending.has(id) || chain.ids.has(id) || configurations.newest.change?.id === id;
+    return hasBegun || this.changesNothing(op) || this.#hasLiveMajority(op);
+  }
+
+  /** Returns whether a client's command has to wait for the answers to pings. */
+  holds({ id, op }: Command): boolean {
+    if (this.checked.has(id)) return true;
+    if (op.type !== 'reconfigure' || this.#mayPass({ id, op })) return false;
+    const roundsLeft = Math.max(CHECK_ROUNDS, Math.ceil(CHECK_MS / this.state.times.roundMs));
+    this.checked.set(id, { command: { id, op }, roundsLeft });
+    this.#ping();
+    return true;
+  }
+
+  /** Removes the held changes that may pass now, and returns those that are not decided yet. */
+  takeApproved(): readonly Command[] {
+    const { chain, confirmed } = this.state;
+    const approved = [...this.checked.values()].map(({ command }) => command).filter((each) => this.#mayPass(each));
+    for (const { id } of approved) this.checked.delete(id);
+    return approved.filter(({ id }) => !chain.changes.some((change) => change.id === id && change.length <= confirmed));
+  }
+
+  onClockRound(): void {
+    for (const [id, check] of this.checked) {
+      if (--check.roundsLeft > 0) continue;
+      this.checked.delete(id);
+      this.env.reject(id, 'no-quorum');
+    }
+    if (this.checked.size > 0) this.#ping();
+  }
+
+  #ping(): void {
+    this.env.sendBeforeDurable(this.state.others, { ping: { round: this.rounds.clockRound } });
   }
 
   #membersAfter({ add, remove }: Reconfigure): readonly NodeId[] {

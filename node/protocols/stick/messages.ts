@@ -47,6 +47,8 @@ export type Message =
   /** `recovery` is the number of a node that has lost its disk, in a hello as long as it has no vote. */
   | { readonly hello: Hello }
   | { readonly idle: Hello }
+  /** Asks for a `hello`. */
+  | { readonly ping: { readonly round: number } }
   | { readonly report: Accepted }
   | { readonly forward: Forward }
   | { readonly protoconsensus: Consensus }
@@ -116,12 +118,14 @@ function answerOf({ round, voter, hash }: Fields): Answer | null {
   return isNatural(round) && typeof voter === 'string' && typeof hash === 'string' ? { round, voter, hash } : null;
 }
 
-export type Fetch = { readonly from: readonly Ref[]; readonly to: Ref | null };
+/** `bytes` is the size of the answer that a node which is far behind asks for. */
+export type Fetch = { readonly from: readonly Ref[]; readonly to: Ref | null; readonly bytes?: number };
 
-function fetchOf({ from, to }: Fields): Fetch | null {
+function fetchOf({ from, to, bytes }: Fields): Fetch | null {
   const known = listOf(from, refOf);
   const wanted = to === null || to === undefined ? null : refOf(to);
-  return known === null || (wanted === null && to !== null) ? null : { from: known, to: wanted };
+  if (known === null || (wanted === null && to !== null)) return null;
+  return { from: known, to: wanted, ...(isNatural(bytes) ? { bytes } : {}) };
 }
 
 function catchupOf({ to, consensuses, confirmed, left }: Fields): Catchup | null {
@@ -135,6 +139,7 @@ function catchupOf({ to, consensuses, confirmed, left }: Fields): Catchup | null
 const READERS = {
   hello: helloOf,
   idle: helloOf,
+  ping: ({ round }: Fields) => (isNatural(round) ? { round } : null),
   report: acceptedOf,
   refusal: acceptedOf,
   forward: forwardOf,

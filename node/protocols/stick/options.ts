@@ -4,9 +4,17 @@
 //   | Phase 0  | ProtoConsensus →  ← votes | Consensus →              |
 
 import type { Facts, Json, NodeId, Problem } from '../../contract.ts';
+import { roundTripMs } from '../../kit/latency.ts';
 import { Problems, type Resolved } from '../../kit/problems.ts';
+import { majorityOf } from '../../kit/quorum.ts';
 import { fieldsOf } from '../../kit/shape.ts';
-import { automaticBatchBytes, capacityWarnings, DEFAULT_BATCH_BYTES, transmissionMs } from './sizing.ts';
+import {
+  automaticBatchBytes,
+  capacityWarnings,
+  DEFAULT_BATCH_BYTES,
+  quorumBandwidth,
+  transmissionMs,
+} from './sizing.ts';
 
 export type Delays = { readonly [from: NodeId]: { readonly [to: NodeId]: number } };
 export type Variant = 'report' | 'ack' | 'literal';
@@ -27,6 +35,8 @@ export type Options = {
   readonly fastPath: boolean;
   /** A membership change waits until it does not change the leaders of this many coming rounds. */
   readonly keepLeaders: number;
+  /** Refuses a membership change that would leave the new members without a live majority. */
+  readonly strictReconfigCheck: boolean;
   /**
    * The most bytes of entries in one consensus, which always has room for one. 'auto' is 49,152 for `literal`, else
    * follows from the load and the bandwidth.
@@ -36,6 +46,8 @@ export type Options = {
    * One-way delays, by which a node chooses the leader that a forward can still reach. 'auto' takes them from the plan.
    */
   readonly delaysMs: 'auto' | Delays;
+  /** The bandwidth for payload, for the same choice. 'auto' takes it from the plan, and stays if there is no limit. */
+  readonly bytesPerSecond: 'auto' | number;
 };
 
 export const DEFAULTS: Options = {
@@ -46,8 +58,10 @@ export const DEFAULTS: Options = {
   phaseTwo: 'clock',
   fastPath: false,
   keepLeaders: 0,
+  strictReconfigCheck: true,
   batchBytes: 'auto',
   delaysMs: 'auto',
+  bytesPerSecond: 'auto',
 };
 
 export type Times = { readonly roundMs: number; readonly slackMs: number; readonly countMs: number };
@@ -82,6 +96,11 @@ export function oneWayMs(facts: Facts, from: string, to: string): number {
 
 export function delayMs({ delaysMs }: Options, from: NodeId, to: NodeId): number {
   return delaysMs === 'auto' ? 0 : (delaysMs[from]?.[to] ?? 0);
+}
+
+/** The time to transmit this many bytes. Plans of earlier releases lack the option. */
+export function sendMsOf({ bytesPerSecond }: Options, bytes: () => number): number {
+  return typeof bytesPerSecond === 'number' ? (1000 * bytes()) / bytesPerSecond : 0;
 }
 
 /** The longest one-way delay between a node and the others, in either direction. 0 if the delays are unknown. */
@@ -158,9 +177,19 @@ function shortestTimes(
   return { slackMs, countMs, roundMs: Math.ceil(Math.max(countMs, proposedMs + votesMs) + afterMs + MARGIN_MS) };
 }
 
+/** The longest round trip from any leader to a majority. */
+function slowestQuorumMs(facts: Facts): number {
+  const { members } = facts;
+  const quorumMs = (leader: NodeId) =>
+    members.map((to) => roundTripMs(facts, leader, to)).sort((a, b) => a - b)[majorityOf(members.length) - 1] ?? 0;
+  return Math.max(...members.map(quorumMs));
+}
+
 function plannedTimes(options: Options, network: NetworkBounds, facts: Facts): Times {
   if (options.variant === 'literal') return timesOf(options);
-  const sendMs = transmissionMs(shortestTimes(options, network).roundMs, options.variant === 'ack' ? 2 : 1, facts);
+  const spareMs = Math.max(0, 2 * network.maxDelayMs - slowestQuorumMs(facts));
+  const copies = options.variant === 'ack' ? 2 : 1;
+  const sendMs = transmissionMs(shortestTimes(options, network).roundMs, copies, spareMs, facts);
   const least = shortestTimes(options, network, sendMs);
   if (options.roundMs === 'auto') return least;
   const shares = timesOf(options);
@@ -185,7 +214,7 @@ function isNumber(value: unknown): value is number {
 
 function errorsIn(options: Options, times: Times, facts: Facts): readonly Problem[] {
   const problems = new Problems();
-  const { variant, phaseTwo, fastPath, keepLeaders, batchBytes, delaysMs } = options;
+  const { variant, phaseTwo, fastPath, keepLeaders, batchBytes, delaysMs, bytesPerSecond } = options;
   const { roundMs, slackMs, countMs } = times;
   if (facts.leader !== null)
     problems.refuse('leader', 'STICK cannot pin a leader: a hash chooses another one each round');
@@ -214,6 +243,8 @@ function errorsIn(options: Options, times: Times, facts: Facts): readonly Proble
       'batchBytes',
       `a consensus holds at least one entry, for which ${MIN_BATCH_BYTES} bytes are little, not ${batchBytes}`,
     );
+  if (bytesPerSecond !== 'auto' && !(isNumber(bytesPerSecond) && bytesPerSecond >= MIN_BATCH_BYTES))
+    problems.wrong('bytesPerSecond', `auto or a number from ${MIN_BATCH_BYTES}`, bytesPerSecond);
   if (delaysMs !== 'auto' && !isDelays(delaysMs))
     problems.refuse('delaysMs', "is 'auto', or the one-way delay in ms by node and node: { n1: { n2: 40 } }");
   return problems.all;
@@ -227,7 +258,9 @@ export function resolve(options: Options, facts: Facts): Resolved<Options> {
   const delaysMs = options.delaysMs === 'auto' ? delaysOf(facts) : options.delaysMs;
   if (errors.length > 0) return { options: { ...options, delaysMs }, problems: errors };
   const batchBytes = plannedBatchBytes(options, times, network, facts);
-  const resolved = { ...options, ...times, batchBytes, delaysMs };
+  const planned = Math.ceil(1000 * quorumBandwidth(facts));
+  const bytesPerSecond = options.bytesPerSecond === 'auto' && planned < Infinity ? planned : options.bytesPerSecond;
+  const resolved = { ...options, ...times, batchBytes, delaysMs, bytesPerSecond };
   const isSlackOpen = options.slackMs === 'auto' && options.variant !== 'literal';
   const leastSlackMs = isSlackOpen ? shortestTimes(options, network).slackMs : 0;
   return {

@@ -9,6 +9,7 @@
 // protoconsensus {round, …}       | leader → all    | the leader has durably accepted it
 // vote {round, voter, hash}       | node → leader   | the sender has durably accepted it, with its whole chain
 // consensus {round, …}            | leader → all    | it is decided. May be lost
+// confirmation {round, hash}      | leader → all    | the same for a large one, which is not worth sending twice
 // fetch {from, to}, catchup {…}   | node ↔ node     | missing consensuses, at any time
 //
 // State besides state.ts | Durable | Meaning
@@ -31,6 +32,7 @@ import { EARLY_ROUNDS, type Entries } from './entries.ts';
 import { type Accepted, type Head, isBelow, later, type Received, type Waiting } from './messages.ts';
 import { longestDelayMs } from './options.ts';
 import type { Rounds } from './rounds.ts';
+import { SMALL_BYTES } from './sizing.ts';
 import type { State, StickEnv } from './state.ts';
 
 /** Message delays of a proposal, its votes and the Consensus. */
@@ -82,13 +84,16 @@ export class Report {
       case 'report':
         return this.#reported(from, body);
       case 'protoconsensus':
-        if (body.leader === this.env.address(from)) this.candidate = later(this.candidate, from, body);
-        return;
+        if (body.leader !== this.env.address(from)) return;
+        this.candidate = later(this.candidate, from, body);
+        return this.catchUp.keepOrphan(body);
       case 'vote':
         if (body.hash === this.open?.hash) this.open.votes.add(from);
         return;
       case 'consensus':
         return this.#published(from, body);
+      case 'confirmation':
+        return this.catchUp.learnDecided(from, body);
       default:
     }
   }
@@ -209,7 +214,8 @@ export class Report {
     this.state.confirmTo(length);
     const consensus = chain.at(length) as Consensus;
     const others = unionOf(open.joint).filter((id) => id !== env.self);
-    env.sendBeforeDurable(others, { consensus });
+    const isSmall = env.sizeOf(consensus) <= SMALL_BYTES;
+    env.sendBeforeDurable(others, isSmall ? { consensus } : { confirmation: chain.refAt(length) });
   }
 
   /** Stores a decided Consensus, whatever this node has promised. */

@@ -88,10 +88,10 @@ export class Rounds {
     return round !== this.round || this.phaseTwo === round;
   }
 
-  sendHello(): void {
+  sendHello(to = this.state.others): void {
     const hello = { round: this.clockRound, confirmed: this.state.confirmedRef };
-    if (this.state.hasVote || this.state.recovery === null) this.env.sendBeforeDurable(this.state.others, { hello });
-    else this.state.send(this.state.others, { hello: { ...hello, recovery: this.state.recovery.number } });
+    if (this.state.hasVote || this.state.recovery === null) this.env.sendBeforeDurable(to, { hello });
+    else this.state.send(to, { hello: { ...hello, recovery: this.state.recovery.number } });
   }
 
   noteHeard(from: NodeId, round: number): void {

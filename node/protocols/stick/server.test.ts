@@ -21,6 +21,7 @@ type Setting = {
   readonly self: NodeId;
   readonly chain: readonly Consensus[];
   readonly confirmed: number;
+  readonly maxMessageBytes: number;
 };
 
 /** A node at the start of round 5. Rounds take 1,000 ms, Phase One begins after 100. Every command takes 100 bytes. */
@@ -28,6 +29,7 @@ function node(setting: Partial<Setting> = {}) {
   const { options, self, chain, confirmed } = { options: {}, self: 'n1', chain: [], confirmed: 0, ...setting };
   const sent: (readonly [to: string, message: Json])[] = [];
   const rejected: string[] = [];
+  const limits: (Json | undefined)[] = [];
   const alarms = new Map<string, number>();
   const clock = { ms: 5_000 };
   const send = (to: string | readonly string[], message: Json) => {
@@ -36,8 +38,8 @@ function node(setting: Partial<Setting> = {}) {
   const env: Partial<Env<Json, DiskEntry, Options>> = {
     self,
     members: ['n1', 'n2', 'n3'],
-    options: { ...DEFAULTS, variant: 'ack', ...options },
-    maxMessageBytes: 60_000,
+    options: { ...DEFAULTS, variant: 'ack', strictReconfigCheck: false, ...options },
+    maxMessageBytes: setting.maxMessageBytes ?? 60_000,
     address: (id) => id,
     now: () => clock.ms,
     wallClock: () => clock.ms,
@@ -49,6 +51,9 @@ function node(setting: Partial<Setting> = {}) {
     commit: () => undefined,
     reject: (id, reason) => {
       rejected.push(`${id} ${reason}`);
+    },
+    trace: (_, option) => {
+      limits.push(option);
     },
     setAlarm: (name, atMs) => {
       alarms.set(name, atMs);
@@ -68,7 +73,7 @@ function node(setting: Partial<Setting> = {}) {
     },
   ]);
   machine.tick();
-  return { machine, clock, rejected, alarms, taken: () => sent.splice(0) };
+  return { machine, clock, rejected, limits, alarms, taken: () => sent.splice(0) };
 }
 
 const forwards = (sent: readonly (readonly [string, Json])[]) =>
@@ -189,10 +194,10 @@ describe('a round', () => {
 
 describe('a command', () => {
   test('is kept until it is decided; at most 20,000 are, and none larger than a message', () => {
-    const { machine, rejected } = node({ options: { batchBytes: 99 } });
+    const { machine, rejected } = node({ maxMessageBytes: 768 + 99 });
     machine.commands([put('c1:1')]);
     expect(rejected).toEqual(['c1:1 busy']);
-    const fitting = node({ options: { batchBytes: 100 } });
+    const fitting = node({ maxMessageBytes: 768 + 100, options: { batchBytes: 99 } });
     fitting.machine.commands([put('c1:1')]);
     expect(fitting.rejected).toEqual([]);
     const roomy = node();
@@ -262,7 +267,7 @@ describe('a command', () => {
     const { machine } = node({ options: { batchBytes: 100 } });
     for (let index = 0; index < 20_001; index++) machine.entries.batches.collect(5, [put(`c${index}:1`)]);
     expect(machine.entries.batches.collected.get(5)?.size).toBe(20_000);
-    const small = node({ options: { batchBytes: 99 } });
+    const small = node({ maxMessageBytes: 768 + 99 });
     small.machine.entries.batches.collect(5, [put('c1:1')]);
     expect(small.machine.entries.batches.collected.get(5)?.size).toBe(0);
   });
@@ -382,5 +387,102 @@ describe('a proposal', () => {
     expect(kept).toBeGreaterThanOrEqual(0);
     expect(proposing({ collected, options: { keepLeaders: kept } })?.members).toEqual(['n1', 'n2']);
     expect(proposing({ collected, options: { keepLeaders: kept + 1 } })).toBeNull();
+  });
+});
+
+describe('a batch', () => {
+  test('that leaves commands waiting reports the limit that binds', () => {
+    const limitsOf = (setting: Partial<Setting>) => {
+      const { machine, limits } = node(setting);
+      return [machine.entries.batches.proposed([put('c1:1'), put('c1:2')]).length, limits];
+    };
+    expect(limitsOf({ options: { batchBytes: 201 } })).toEqual([2, []]);
+    expect(limitsOf({ options: { batchBytes: 200 } })).toEqual([1, ['batchBytes']]);
+    expect(limitsOf({ maxMessageBytes: 768 + 200 })).toEqual([1, ['network.message']]);
+  });
+
+  test('halves with a failed round, but only once for a leader that stays silent', () => {
+    const halvings = (isHeard: boolean) => {
+      const { machine, clock } = node({ self: 'n4' });
+      machine.commands([put('c1:1')]);
+      for (let round = 6; round <= 16; round++) {
+        if (isHeard) for (const id of ['n1', 'n2', 'n3']) machine.entries.noteMessage(id);
+        clock.ms = 1_000 * round;
+        machine.tick();
+      }
+      return Math.round(Math.log2(20_000 / machine.entries.batches.size));
+    };
+    expect([halvings(true), halvings(false)]).toEqual([10, 3]);
+  });
+
+  test('is not forwarded twice as a precaution if that is costly on a limited link', () => {
+    const rounds = (bytesPerSecond: number) => {
+      const { machine, clock, taken } = node({ self: 'n4', options: { bytesPerSecond } });
+      machine.commands([put('c1:1')]);
+      for (const ms of [6_000, 7_000]) {
+        clock.ms = ms;
+        machine.tick();
+      }
+      return forwards(taken()).map(([, round]) => round);
+    };
+    // At 500 B/s the retry takes 200 ms, and misses Phase One of round 7.
+    expect([rounds(20_000), rounds(10_000), rounds(500)]).toEqual([
+      [6, 6, 7],
+      [6, 7],
+      [6, 8],
+    ]);
+  });
+});
+
+describe('a change that needs a silent node for its majority', () => {
+  const removal = change('lab1:1', [], ['n2']);
+  const strict = () => {
+    const all = node({ options: { strictReconfigCheck: true } });
+    all.machine.rounds.noteHeard('n2', 9);
+    all.taken();
+    return all;
+  };
+
+  test('is refused after three rounds of pings, and was never forwarded', () => {
+    const { machine, clock, rejected, taken } = strict();
+    machine.commands([removal]);
+    const refusals = [6, 7, 8].map((round) => {
+      clock.ms = 1_000 * round;
+      machine.timer('round');
+      machine.turn();
+      return rejected.length;
+    });
+    const sent = taken();
+    expect([refusals, rejected, forwards(sent), machine.state.pending.size]).toEqual([
+      [0, 0, 1],
+      ['lab1:1 no-quorum'],
+      [],
+      0,
+    ]);
+    expect(sent.filter(([to, message]) => to === 'n3' && 'ping' in (message as object))).toHaveLength(3);
+  });
+
+  test('goes ahead when that node answers the ping', () => {
+    const { machine } = strict();
+    const asked = node({ self: 'n3' });
+    asked.taken();
+    machine.commands([removal]);
+    asked.machine.message('n1', { ping: { round: 5 } });
+    for (const [, message] of asked.taken()) machine.message('n3', message);
+    machine.turn();
+    expect([...machine.state.pending.keys()]).toEqual(['lab1:1']);
+  });
+
+  test('is not proposed either', () => {
+    const { machine } = strict();
+    expect(machine.membership.configuration([removal], 1000)).toBeNull();
+    machine.rounds.noteHeard('n3', 5);
+    expect(machine.membership.configuration([removal], 1000)?.members).toEqual(['n1', 'n3']);
+  });
+
+  test('differs from removing or replacing that node, and from adding one', () => {
+    const { machine } = strict();
+    machine.commands([change('lab1:1', [], ['n3']), change('lab1:2', ['n4'], ['n3']), change('lab1:3', ['n4'])]);
+    expect(machine.state.pending.size).toBe(3);
   });
 });

@@ -61,6 +61,8 @@ export class Server implements Machine<Json, DiskEntry> {
       case 'hello':
         this.membership.noteHello(from, message.body);
         return this.catchUp.learnDecided(from, message.body.confirmed);
+      case 'ping':
+        return this.rounds.sendHello([from]);
       case 'forward':
         return this.entries.forwarded(message.body);
       case 'fetch':
@@ -88,6 +90,8 @@ export class Server implements Machine<Json, DiskEntry> {
   }
 
   turn(): void {
+    if (this.membership.checked.size > 0) this.entries.submit(this.membership.takeApproved());
+    this.catchUp.adoptOrphans();
     this.voting.turn();
   }
 
@@ -117,6 +121,7 @@ export class Server implements Machine<Json, DiskEntry> {
     if (isNew) {
       this.catchUp.onClockRound();
       this.voting.forgetBefore?.(clockRound);
+      this.membership.onClockRound();
       this.entries.onClockRound();
     }
     if (this.rounds.enter()) this.voting.onRoundEntered?.();

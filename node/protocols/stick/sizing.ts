@@ -11,6 +11,8 @@ export const DEFAULT_BATCH_BYTES = 49_152;
 export const ENVELOPE_BYTES = 768;
 /** The most commands of its own clients that a node keeps, and the most that it collects for one round. */
 export const MAX_PENDING = 20_000;
+/** A consensus up to this size fits into one datagram, so that sending it again costs little. */
+export const SMALL_BYTES = 1300;
 /** The largest message that a node accepts. */
 const MAX_MESSAGE_BYTES = 16 << 20;
 /** An automatic batch holds the load of this many rounds, for bursts and for the backlog after failed rounds. */
@@ -33,7 +35,7 @@ function bytesOf(commands: number, { load }: Facts): number {
  * The payload in bytes per ms with which the median leader reaches a majority. A slow minority does not count: it would
  * lengthen every round, and costs only its own ones otherwise.
  */
-function quorumBandwidth({ members, linkBytesPerSecond, frameBytes, loss = 0 }: Facts): number {
+export function quorumBandwidth({ members, linkBytesPerSecond, frameBytes, loss = 0 }: Facts): number {
   const majority = majorityOf(members.length);
   const ofMajority = (rates: readonly number[]) => rates.toSorted((a, b) => b - a || 0)[majority - 1] ?? Infinity;
   const leaders = members.map((from) => ofMajority(members.map((to) => linkBytesPerSecond?.[from]?.[to] ?? Infinity)));
@@ -42,20 +44,21 @@ function quorumBandwidth({ members, linkBytesPerSecond, frameBytes, loss = 0 }: 
 }
 
 /**
- * How long limited links need for a large batch (two standard deviations above the mean), in a round that lasts
- * `idleRoundMs` plus `copies` of this time.
+ * By how much a phase that sends a batch must grow on limited links. The round has `copies` such phases, and lasts
+ * `idleRoundMs` without that. `spareMs` is what each has to spare anyway. The batch is a large one, two standard
+ * deviations above the mean.
  */
-export function transmissionMs(idleRoundMs: number, copies: number, facts: Facts): number {
+export function transmissionMs(idleRoundMs: number, copies: number, spareMs: number, facts: Facts): number {
   const bandwidth = quorumBandwidth(facts);
   if (bandwidth === Infinity || facts.load === undefined) return 0;
+  const msFor = (commands: number) => Math.max(0, (ENVELOPE_BYTES + bytesOf(commands, facts)) / bandwidth - spareMs);
   // A longer round has a larger batch. If the links cannot keep up with that, no length helps.
-  if (copies * loadShare(facts) > BUSY_SHARE) return (ENVELOPE_BYTES + bytesOf(1, facts)) / bandwidth;
+  if (copies * loadShare(facts) > BUSY_SHARE) return msFor(1);
   let ms = 0;
   for (let before = -1; ms - before > 0.01;) {
     before = ms;
     const mean = commandsIn(idleRoundMs + copies * ms, facts);
-    const commands = facts.load.connections ?? Math.max(1, mean + 2 * Math.sqrt(mean));
-    ms = (ENVELOPE_BYTES + bytesOf(commands, facts)) / bandwidth;
+    ms = msFor(facts.load.connections ?? Math.max(1, mean + 2 * Math.sqrt(mean)));
   }
   return ms;
 }

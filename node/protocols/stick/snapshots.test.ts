@@ -50,6 +50,7 @@ function server(consensuses: readonly Consensus[], confirmed: number) {
     members: ['n1', 'n2', 'n3'],
     options: DEFAULTS,
     maxMessageBytes: 60_000,
+    now: () => 0,
     random: () => 0.5,
     send,
     sendBeforeDurable: send,
