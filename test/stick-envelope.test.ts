@@ -11,7 +11,7 @@ const { plansOf, run } = simulatorOf(BUILTINS);
 async function metricsOf(text: string, seen?: (event: LabEvent) => void): Promise<(name: string) => number> {
   const [plan] = plansOf(`name: a\nprotocols: [stick]\n${text}`);
   const { metrics } = await run({ ...plan!, detail: 'sampled' }, seen);
-  return (name) => valueOf(metrics[name]!) ?? NaN;
+  return (name) => Number(valueOf(metrics[name]!));
 }
 
 const WAN = 'nodes: 5\nload: { keys: 100, rate: 100/s, value: 1KiB }\nrun: { warmup: 3s, measure: 4s }\n';

@@ -78,6 +78,8 @@ export class FetchPace {
   /** Estimates the wait for the next message of an answer. */
   readonly waits = new RoundTrip(FIRST_TIMEOUT_MS, MAX_TIMEOUT_MS);
   bytes = FIRST_ANSWER_BYTES;
+  /** How long the last answer took. Other traffic can pause the next one about as long. */
+  answerMs = 0;
   open: { readonly to: NodeId; readonly sentMs: number; heardMs: number } | null = null;
 
   constructor(roundMs: number) {
@@ -87,7 +89,7 @@ export class FetchPace {
   /** Whether a fetch may leave now. If so, it counts as sent, and asks for `bytes`. */
   admit(to: NodeId, nowMs: number): boolean {
     if (this.open !== null) {
-      if (nowMs < this.open.heardMs + Math.max(this.roundMs, this.waits.timeoutMs)) return false;
+      if (nowMs < this.open.heardMs + Math.max(this.roundMs, this.answerMs, this.waits.timeoutMs)) return false;
       this.waits.backOff();
       this.bytes = Math.max(MIN_ANSWER_BYTES, this.bytes >> 1);
     }
@@ -105,7 +107,7 @@ export class FetchPace {
     this.waits.sample(waitedMs);
     if (!isLast) return;
     this.open = null;
-    if (nowMs - open.sentMs < Math.max(ANSWER_MS, 2 * this.roundMs))
-      this.bytes = Math.min(MAX_ANSWER_BYTES, 2 * this.bytes);
+    this.answerMs = Math.min(MAX_TIMEOUT_MS, nowMs - open.sentMs);
+    if (this.answerMs < Math.max(ANSWER_MS, 2 * this.roundMs)) this.bytes = Math.min(MAX_ANSWER_BYTES, 2 * this.bytes);
   }
 }

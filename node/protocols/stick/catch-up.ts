@@ -57,7 +57,8 @@ export class CatchUp {
     }
     const known = this.branch?.head ?? this.state.chain.head;
     const name = `${from} ${known.hash} ${to?.hash}`;
-    const isPaced = this.#isFarBehind(to?.round ?? this.rounds.clockRound);
+    // With orphans, what is missing is large, and may well be on its way over a slower link.
+    const isPaced = this.orphans.bytes > 0 || this.#isFarBehind(to?.round ?? this.rounds.clockRound);
     if (isPaced ? !this.pace.admit(from, this.env.now()) : this.asked.has(name)) return;
     this.asked.add(name);
     const { confirmedRef, chain } = this.state;
@@ -219,13 +220,17 @@ export class CatchUp {
   /** An answer without consensuses only says what is decided. */
   receiveCatchup(from: NodeId, { to, consensuses, confirmed, left }: Catchup): void {
     const { chain } = this.state;
-    this.pace.answered(from, left === 0, this.env.now());
+    // If a duplicate ended the open fetch, every later answer would be duplicated too.
+    const last = consensuses.at(-1);
+    const isDuplicate = last !== undefined && chain.lengths.has(refTo(last).hash);
+    this.pace.answered(from, left === 0 && !isDuplicate, this.env.now());
     if (consensuses.length > 0 && !this.#follows(consensuses, confirmed)) {
       for (const consensus of consensuses) this.keepOrphan(consensus);
       return;
     }
     this.adoptOrphans();
-    const length = chain.lengths.get(confirmed.hash) ?? 0;
+    // Until the sender's last decision has arrived, each consensus tells of an earlier one.
+    const length = chain.lengths.get(confirmed.hash) ?? chain.lengths.get(last?.confirmed?.hash ?? '') ?? 0;
     if (length > this.state.confirmed) {
       // A node that gets on like this needs no snapshot.
       this.transfer.arriving = null;

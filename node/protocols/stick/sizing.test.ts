@@ -56,10 +56,9 @@ test('a warning names the limit that the load comes close to', () => {
 test('a round grows by the time to send its batch, unless only a minority is slow', () => {
   const limited = (value: Parameters<typeof matrix>[0]) => planned(50, {}, { linkBytesPerSecond: matrix(value) });
   expect(limited((from, to) => (from === 'n3' || to === 'n3' ? 125_000 : null))).toEqual(planned(50));
-  // 118.5 bytes of payload per ms; 23 commands a round, and 33 in a large batch, which takes 285 ms.
+  // 118.5 bytes of payload per ms; 22.6 commands a round, and 32.2 in a large batch, which takes 278 ms.
   const slow = limited(() => 125_000);
-  expect(slow).toMatchObject({ bytesPerSecond: 118_484, warnings: [] });
-  expect(Math.abs(Number(slow.roundMs) - (175 + 285))).toBeLessThan(5);
+  expect(slow).toMatchObject({ roundMs: 175 + 278, bytesPerSecond: 118_484, warnings: [] });
 });
 
 test.each([{ batchBytes: 'many' }, { bytesPerSecond: 0 }, { bytesPerSecond: [1] }])('%j is refused', (options) => {

@@ -214,7 +214,7 @@ describe('a snapshot', () => {
     const { machine, receivers } = server([], 0);
     machine.catchUp.receiveSnapshot('n2', { id: part.id, slot: part.slot, part: 0, text: part.text });
     for (const id of ['n3', 'n1']) machine.catchUp.fetch(id, refTo(six[0] as Consensus));
-    for (let round = 1; round <= 4; round++) machine.catchUp.tickTransfer();
+    for (let round = 1; round <= 14; round++) machine.catchUp.tickTransfer();
     expect(receivers).toEqual(['n2', 'n2', 'n2', 'n3']);
   });
 });
