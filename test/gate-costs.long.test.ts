@@ -22,18 +22,16 @@ beforeAll(async () => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const SERVER = '/node/protocols/raft/server.ts';
-const LEADER = '/node/protocols/raft/leader.ts';
+const REPLICATION = '/node/protocols/raft/replication.ts';
 const ROUND_TRIP: Replacement = {
-  file: LEADER,
-  from: 'while (progress.canSend && progress.nextIndex <= log.lastIndex) {',
-  to: 'while (progress.inFlight.length === 0 && progress.canSend && progress.nextIndex <= log.lastIndex) {',
+  file: REPLICATION,
+  from: 'if (first > log.lastIndex || !progress.canSend) return false;',
+  to: 'if (first > log.lastIndex || progress.flight.messages.length > 0) return false;',
 };
 const MESSAGES: Replacement = {
-  file: LEADER,
-  from: 'this.tell(receivers, this.entriesAfter(nextIndex - 1, entries));',
-  to:
-    'for (let copies = nextIndex % 4 === 0 ? 2 : 1; copies > 0; copies--) ' +
-    'this.tell(receivers, this.entriesAfter(nextIndex - 1, entries));',
+  file: REPLICATION,
+  from: 'env.sendBeforeDurable(to, isTimed ?',
+  to: 'for (let copies = first % 4 === 0 ? 2 : 1; copies > 0; copies--) env.sendBeforeDurable(to, isTimed ?',
 };
 
 describe('a planted cost is found, and named', () => {

@@ -188,7 +188,6 @@ export const RAFT_FEATURE_PLANTS: readonly Plant[] = [
     scenario: 'read-lost-request',
     file: '/node/protocols/raft/follower.ts',
     options: { reads: 'index' },
-    beyondHunts: 'needs a write that commits between two reads of one follower while the first answer is on its way',
     from: 'if (earlier > read) break;',
     to: '',
   },
