@@ -10,7 +10,7 @@ import { exitCodeOf } from '../../judge.ts';
 import type { Plan, Runner, Summary } from '../../kinds.ts';
 import type { ExperimentSummary } from '../../report/experiment-summary.ts';
 import { renderDurability } from '../../report/terminal/durability-lines.ts';
-import { renderNotes } from '../../report/terminal/run-notes.ts';
+import { renderNotes, renderWarnings } from '../../report/terminal/run-notes.ts';
 import { isPassed, outcomeOf, setTable } from '../../report/terminal/set-table.ts';
 import type { Plugins } from '../../runners/plugins/load.ts';
 import { readEnvironment } from '../../runners/results/environment.ts';
@@ -174,12 +174,14 @@ async function runOne(
   return { document: { experiment, summaries, groups, agreements }, page };
 }
 
-/** What broke, by experiment, and why something did not run. */
+/** What broke or has a warning, by experiment, and why something did not run. */
 function textBelow(ran: readonly Ran[], leftOut: readonly LeftOut[]): string {
   const width = terminalColumns();
   const broken = ran.flatMap(({ document: { experiment, summaries }, page }) => {
     const failed = summaries.filter((summary) => !isPassed(summary));
-    return failed.length === 0 ? [] : [`\n${experiment}\n${renderNotes(failed, width, false)}\nreport   ${page}\n`];
+    const notes = [renderNotes(failed, width, false), renderWarnings(summaries.filter(isPassed), width)];
+    const text = notes.filter((note) => note !== '').join('\n');
+    return text === '' && failed.length === 0 ? [] : [`\n${experiment}\n${text}\nreport   ${page}\n`];
   });
   const reasons = new Map<string, string[]>();
   for (const { experiment, protocol, because } of leftOut) {

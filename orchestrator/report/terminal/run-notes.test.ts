@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { figureMs as ms, summaryWith as summary } from '../../../test/summary.ts';
 import type { Summary } from '../../kinds.ts';
 import { renderDetails } from './run-details.ts';
-import { renderNotes } from './run-notes.ts';
+import { renderNotes, renderWarnings } from './run-notes.ts';
 import { sentencesOf } from './run-sentences.ts';
 
 const OUTAGE = {
@@ -86,7 +86,11 @@ describe('what nobody may miss', () => {
     const runs = [1, 2, 3].map((repetition) =>
       repetition === 3
         ? summary({ repetition }, { samples: 100 })
-        : summary({ repetition }, { samples: 100, errors: 40 }, { reasons, invalid: ['no free session', 'n1 was late'] }),
+        : summary(
+            { repetition },
+            { samples: 100, errors: 40 },
+            { reasons, invalid: ['no free session', 'n1 was late'] },
+          ),
     );
     expect(notes(runs, 120)).toEqual([
       'errors   raft on sim, 2 of 3 runs: 40 % of the requests failed or timed out (80 of 200)',
@@ -97,6 +101,17 @@ describe('what nobody may miss', () => {
   test('flags a simulated run below its optimum', () => {
     const reasons = [{ code: 'below-optimum', effect: 'warning', text: 'too quick', data: {} }] as const;
     expect(notes([summary({}, {}, { reasons })])).toEqual(['warning  raft on sim: too quick']);
+  });
+
+  test('names each limit once for all repetitions, also for runs that passed', () => {
+    const limit = (option: string, seconds: number) =>
+      ({ code: 'limit', effect: 'warning', text: `${option} in ${seconds} s`, data: { option, seconds } }) as const;
+    const runs = [[limit('window', 3)], [limit('window', 4), limit('batch', 2)]].map((reasons, index) =>
+      summary({ repetition: index + 1 }, {}, { reasons }),
+    );
+    const lines = ['warning  raft on sim, 2 of 2 runs: window in 3 s', 'warning  raft on sim, run 2: batch in 2 s'];
+    expect(renderWarnings(runs, 100).split('\n')).toEqual(lines);
+    expect(notes(runs).slice(0, 2)).toEqual(lines);
   });
 
   test('says a warning once that all protocols share', () => {

@@ -18,12 +18,20 @@ export function renderNotes(summaries: readonly Summary[], width: number, explai
     ...groups.flatMap(verdictLines),
     ...groups.flatMap(failureLines),
     ...groups.flatMap(invalidLines),
-    ...groups.flatMap(belowOptimumLines),
+    ...groups.flatMap(runWarningLines),
     ...groups.flatMap(measurementLines),
     ...warningLines(groups),
     ...machineLines(summaries),
   ];
   return [...new Set([...lines, ...(explained ? legend(groups, width) : [])])]
+    .map((line) => wrapped(line, width))
+    .join('\n');
+}
+
+/** Only what the metrics of runs that passed do not show by themselves; '' where there is nothing. */
+export function renderWarnings(summaries: readonly Summary[], width: number): string {
+  const groups = groupsOf(summaries);
+  return [...groups.flatMap(failureLines), ...groups.flatMap(runWarningLines)]
     .map((line) => wrapped(line, width))
     .join('\n');
 }
@@ -82,10 +90,17 @@ function invalidLines(group: Group): readonly string[] {
   });
 }
 
-function belowOptimumLines(group: Group): readonly string[] {
-  const reasonOf = (run: Summary) => reasonsOf(run, 'warning').find(({ code }) => code === 'below-optimum');
-  const below = group.runs.filter((run) => reasonOf(run) !== undefined);
-  return below.slice(0, 1).map((run) => `warning  ${nameOfSome(group, below)}: ${reasonOf(run)?.text}`);
+/** Repetitions share a line, with the numbers of the first. Failed requests have a line of their own. */
+function runWarningLines(group: Group): readonly string[] {
+  const found = group.runs.flatMap((run) =>
+    reasonsOf(run, 'warning').flatMap((reason) => (reason.code === 'requests-failed' ? [] : { run, reason })),
+  );
+  return [...Map.groupBy(found, ({ reason }) => `${reason.code} ${reason.data['option'] ?? ''}`).values()].map(
+    (same) => {
+      const runs = same.map(({ run }) => run);
+      return `warning  ${nameOfSome(group, runs)}: ${same[0]?.reason.text}`;
+    },
+  );
 }
 
 /** A warning that several protocols share is printed once. */
