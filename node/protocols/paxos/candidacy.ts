@@ -254,6 +254,11 @@ export class Candidacy {
     if (ballot > this.acceptor.promised && ballot > this.proposer.ballot) this.lose();
   }
 
+  /** Decided values or a state arrive. If the leader sends them, its heartbeats may be waiting behind them. */
+  heardData(from: NodeId): void {
+    if (from === this.detector.leader) this.mode.waitForLeader?.();
+  }
+
   /** Follows a proposer that has completed phase 1, unless this node knows that the proposer was removed. */
   heardProposer(from: NodeId, ballot: number, decidedTo: number): void {
     this.highestBallot = Math.max(this.highestBallot, ballot);

@@ -68,7 +68,7 @@ test('gaps are asked for at once, in one open request, and not while a state arr
 
 test.each([
   ['a fast link', 1, true, 32_768],
-  ['a link that carries half of it in the target time', 60, true, 4096],
+  ['a link that carries half of it in the target time', 30, true, 4096],
   ['a fast link that had little to carry', 1, false, 8192],
 ])('the size of the next request follows from the answer over %s', (_link, tookMs, more, bytes) => {
   const { catchUp, clock } = nodeWith(2);

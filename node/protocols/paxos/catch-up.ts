@@ -19,7 +19,7 @@ const MAX_GROWTH = 4;
 /** The share of a period that the transmission of one answer should take. */
 const TARGET_PERIODS = 0.75;
 /** The longest back-off. Nothing after the missing slots can be committed, so it stays short. */
-const MAX_WAIT_PERIODS = 6;
+const MAX_WAIT_PERIODS = 2;
 /** The most slots that one request lists. */
 const MAX_GAP_SLOTS = 16_384;
 
@@ -105,16 +105,18 @@ export class CatchUp {
     request.firstMs ??= nowMs;
     request.isUseful ||= isUseful;
     if (++request.packets < parts && part < parts - 1) return;
-    this.resize(nowMs - request.firstMs, request.packets / parts, more);
+    this.resize(nowMs - request.firstMs, request.packets, parts, more);
     this.close();
     // Only progress causes another request, or duplicated messages would multiply.
     if (request.isUseful && decidedTo > this.learner.decidedTo && (more || this.learner.hasGap)) this.ask(from);
   }
 
   /** `isLimit` is whether the answer was cut off at the requested size. Only then is there a reason to grow. */
-  resize(tookMs: number, arrivedShare: number, isLimit: boolean): void {
-    const fitting = tookMs === 0 ? MAX_GROWTH : (TARGET_PERIODS * this.periodMs) / tookMs;
-    const factor = Math.min(fitting, arrivedShare < 0.5 ? 0.5 : isLimit ? MAX_GROWTH : 1);
+  resize(spreadMs: number, arrived: number, parts: number, isLimit: boolean): void {
+    // The transmission of the first packet cannot be timed, so a single one justifies only a small step.
+    const fitting =
+      arrived < 2 ? 1.5 : (TARGET_PERIODS * this.periodMs * (parts - 1)) / parts / Math.max(spreadMs, 0.001);
+    const factor = Math.min(fitting, 2 * arrived < parts ? 0.5 : isLimit ? MAX_GROWTH : 1);
     this.bytes = Math.max(MIN_BYTES, Math.min(MAX_BYTES, Math.floor(this.bytes * factor)));
   }
 

@@ -216,3 +216,23 @@ describe('the expected latency', () => {
     expect(expected(DEFAULTS, facts(), load({ leader: null }))).toBeNull();
   });
 });
+
+describe('the window', () => {
+  const loaded = (ratePerSecond: number, loss = 0) => ({
+    load: { ratePerSecond, connections: null, commandBytes: 80 },
+    loss,
+  });
+  const windowOf = (more: Partial<Facts>) => resolved({}, more).options.window;
+
+  test('grows with the load and with loss, within its limits', () => {
+    expect([{}, loaded(10), loaded(1e9)].map(windowOf)).toEqual([1024, 1024, 65_536]);
+    expect(windowOf(loaded(20_000))).toBeGreaterThan(1024);
+    expect(windowOf(loaded(20_000, 0.01))).toBeGreaterThan(windowOf(loaded(20_000)) as number);
+    expect(windowOf({ load: { ratePerSecond: null, connections: 3000, commandBytes: 80 } })).toBe(4096);
+  });
+
+  test('gets a warning if it cannot carry the load', () => {
+    expect(resolved({}, loaded(20_000)).problems).toEqual([]);
+    expect(resolved({ window: 8 }, loaded(20_000)).problems).toMatchObject([{ level: 'warning', option: 'window' }]);
+  });
+});

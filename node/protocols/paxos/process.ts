@@ -121,6 +121,7 @@ export class Process implements Machine<Json, Entry> {
       case 'learnReply':
         return this.onLearnReply(from, message);
       case 'state':
+        this.candidacy.heardData(from);
         return this.received(this.compaction.onState(from, message));
       case 'fetch':
         this.membership.onFetch(from);
@@ -391,6 +392,7 @@ export class Process implements Machine<Json, Entry> {
 
   onLearnReply(from: NodeId, message: LearnReply): void {
     const isUseful = message.values.some(({ slot }) => !this.learner.has(slot));
+    if (isUseful) this.candidacy.heardData(from);
     this.decide(message.values);
     this.catchUp.answered(from, message, isUseful);
   }

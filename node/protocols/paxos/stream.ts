@@ -20,13 +20,17 @@ export class Stream {
   restartedMs = -Infinity;
   /** The highest slot that the acceptor has answered, or from which on it is expected to; null before the first. */
   answeredTo: number | null = null;
-  /** Whether it is down, behind or overloaded. It gets new proposals only if no quorum is possible without it. */
-  lags = false;
+  /** Since when it is down, behind or overloaded. It gets new proposals only if no quorum is possible without it. */
+  lagsSinceMs: number | null = null;
   /** Whether it has not answered since a timeout. */
   isSilent = false;
 
   constructor(roundTrip: RoundTrip) {
     this.roundTrip = roundTrip;
+  }
+
+  get lags(): boolean {
+    return this.lagsSinceMs !== null;
   }
 
   /** Called for a new ballot. Only the round trip is kept. */
@@ -35,7 +39,7 @@ export class Stream {
     this.due.clear();
     this.resentBytes = 0;
     this.answeredTo = null;
-    this.lags = false;
+    this.lagsSinceMs = null;
   }
 
   sent(slot: number, nowMs: number): void {
@@ -91,7 +95,7 @@ export class Stream {
   /** The acceptor has caught up, and gets the proposals from now on. Its link may have become slower for good. */
   resume(): void {
     if (!this.lags) return;
-    this.lags = false;
+    this.lagsSinceMs = null;
     this.answeredTo = null;
     this.roundTrip.minMs = this.roundTrip.smoothedMs ?? Infinity;
   }

@@ -77,7 +77,8 @@ export class Streams {
     const sentMs = resentMs ?? this.proposedMs.get(slots.at(-1)?.[1] ?? 0);
     if (sentMs === undefined || sentMs > nowMs) return;
     stream.answered(sentMs, nowMs);
-    if (resentMs === undefined && nowMs - sentMs < this.lagMs(stream)) stream.resume();
+    // It was needed in spite of its lag, and does its part.
+    if (resentMs === undefined && sentMs > (stream.lagsSinceMs ?? Infinity)) stream.resume();
   }
 
   // Retransmission
@@ -90,8 +91,11 @@ export class Streams {
   resend(): void {
     const nowMs = this.env.now();
     const { inFlight } = this.proposer;
-    for (const [acceptor, stream] of this.byAcceptor)
+    for (const [acceptor, stream] of this.byAcceptor) {
       if (stream.findLost(inFlight, nowMs) <= nowMs) this.probe(acceptor, stream);
+      // The second copy may be lost too, so acceptors that thrifty sending has left out get one as well.
+      if (stream.resentBytes < this.env.maxMessageBytes) for (const slot of stream.due) this.askAll(slot, false);
+    }
     let nextMs = Infinity;
     for (const [acceptor, stream] of this.byAcceptor) {
       if (stream.due.size > 0) this.sendDue(acceptor, stream);
@@ -170,7 +174,7 @@ export class Streams {
     const nowMs = this.env.now();
     for (const stream of this.byAcceptor.values()) {
       const sentMs = stream.answeredTo === null ? undefined : this.proposedMs.get(stream.answeredTo + LAGGING_SLOTS);
-      if (sentMs !== undefined && nowMs - sentMs > this.lagMs(stream)) stream.lags = true;
+      if (sentMs !== undefined && nowMs - sentMs > this.lagMs(stream)) stream.lagsSinceMs ??= nowMs;
     }
   }
 }
