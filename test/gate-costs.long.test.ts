@@ -38,7 +38,7 @@ describe('a planted cost is found, and named', () => {
   test('entries that wait until the last ones are acknowledged', async () => {
     const { code, called, all } = await findings(ROUND_TRIP);
     expect(code).toBe(2);
-    expect(called('regressed')).toEqual(['commit.p50', 'commit.mean', 'apply.p50']);
+    expect(called('regressed')).toEqual(['commit.p50', 'commit.p99', 'commit.mean', 'apply.p50']);
     expect(all.find(({ figure }) => figure === 'commit.p50')?.share).toBeGreaterThan(0.1);
   });
 
