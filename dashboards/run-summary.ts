@@ -176,7 +176,7 @@ export const REASONS = [
       'Optimum ratio',
       'optimum.ratio',
       UNITS.ratio,
-      'Measured p50 over the p50 of the closed form of this network, of commands before the first fault. 1: ' +
+      'Measured p50 over the p50 of the closed form of this network, of commands before the first harmful fault. 1: ' +
         'nothing is lost; clearly below 1: the network is not what it claims to be. –: there is no ' +
         'closed form, or the run goes on.',
       { steps: RATIO_STEPS, decimals: 3, none: '–' },

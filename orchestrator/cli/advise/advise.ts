@@ -51,7 +51,7 @@ export type AdviseFlags = LinkConditions & {
 };
 
 const STEADY: Conditions = { name: 'advice', measure: '20s', repeat: 1, crash: false };
-const CRASHES: Conditions = { name: 'advice', measure: '17s', repeat: 3, crash: true };
+const CRASHES: Conditions = { name: 'advice', measure: '20s', repeat: 3, crash: true };
 
 /** Returns the exit code. */
 export async function advise(flags: AdviseFlags, stop: Stop): Promise<number> {

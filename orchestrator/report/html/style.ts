@@ -414,7 +414,8 @@ export const STYLE = css`
     .overview .verdict { grid-column: 4; justify-self: end; }
     .overview .number { text-align: left; }
     .overview .number b { font-size: 15.5px; line-height: 1.25; }
-    .overview .short { display: block; font-size: 11.5px; color: var(--muted); line-height: 1.35; }
+    .overview .short { display: block; font-size: 11.5px; color: var(--muted); line-height: 1.2; }
+    .overview .number:nth-child(-n + 7) .short { min-height: 2.4em; align-content: end; white-space: normal; }
     .overview .short small { font-size: 11.5px; }
     .overview .void { grid-column: 1/-1; }
     .badge { padding: 0 8px; font-size: 12.5px; }

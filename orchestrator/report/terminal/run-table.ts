@@ -100,7 +100,7 @@ function columnsFor(plans: readonly Plan[], first: readonly Summary[]): readonly
       ? [figureColumn('reads.p50', 'ms', 0), figureColumn('writes.p50', 'ms', 0)]
       : []),
     figureColumn(p99, 'ms', 4),
-    // Next to two ranges there is no room for both, and the sentences below the table name the optimum.
+    // Next to two ranges there is room for only one of them, and the tail says more about a lossy network.
     ...(optimum === null ? [] : optimumColumns(p50, optimum, isRepeated && hasFaults ? 5 : 2)),
     ...(isClosed ? withRange('answered', '/s', 2, rate) : [answeredOfOffered]),
     ...(hasFaults ? withRange(outageMetricOf(first), 'ms', 0) : []),

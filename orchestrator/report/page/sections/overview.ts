@@ -132,8 +132,9 @@ function cell({ runs }: RunGroup, column: Column): Html {
   }
   const extremes = figures.length > 1 ? extremesOf(figures) : null;
   const textOf = (figure: Figure) => formatFigure(figure, format);
+  const endOf = (figure: Figure) => textOf({ ...figure, uncertain: false });
   const range =
-    extremes === null ? null : html`<small>${grouped(`${textOf(extremes.least)} – ${textOf(extremes.most)}`)}</small>`;
+    extremes === null ? null : html`<small>${grouped(`${endOf(extremes.least)} – ${endOf(extremes.most)}`)}</small>`;
   const median = html`<b>${grouped(textOf(medianFigure(figures)))}</b>`;
   const beside = below(runs);
   const note = beside === null ? null : html`<small>${grouped(beside)}</small>`;
