@@ -24,7 +24,7 @@ const RUN_COLUMNS: readonly Column[] = [
   'throughput',
   ['commit.p50', 'commit p50'],
   ['commit.p99', 'commit p99'],
-  ['optimum.ratio', 'optimum ratio'],
+  ['normal.ratio', 'normal ratio'],
   'errors',
   'downtime',
   'because',
@@ -43,7 +43,7 @@ const RUNS = widths(
     },
     { because: 'why this verdict' },
   )
-    .overrideByName('optimum ratio', RATIO_COLUMN)
+    .overrideByName('normal ratio', RATIO_COLUMN)
     .overrideByRegexp('/^(offered|throughput)$/', [
       { id: 'unit', value: UNITS.perSecond },
       { id: 'decimals', value: 1 },
@@ -65,7 +65,7 @@ const RUNS = widths(
     throughput: 95,
     'commit p50': 95,
     'commit p99': 95,
-    'optimum ratio': 115,
+    'normal ratio': 115,
     errors: 65,
     downtime: 90,
   },
@@ -81,7 +81,7 @@ const LATENCY = bars({
 });
 
 const RATIOS = bars({
-  title: 'Optimum ratio',
+  title: 'Normal ratio',
   description:
     'Measured p50 over the p50 of the closed form: 1 (the line) is the least that the network allows. Runs ' +
     'without a closed form are left out.',
@@ -91,7 +91,7 @@ const RATIOS = bars({
   limit: [1, 'green'],
   decimals: 3,
   softMax: RATIO_TO,
-  targets: [table('A', `${ofCounted('title', ['optimum.ratio', 'optimum ratio'])} AND "optimum.ratio" > 0`)],
+  targets: [table('A', `${ofCounted('title', ['normal.ratio', 'normal ratio'])} AND "normal.ratio" > 0`)],
 });
 
 /** A figure along the axis that is chosen above, a line for each protocol. Repetitions have their median. */

@@ -173,8 +173,8 @@ export const REASONS = [
   [
     4,
     figure(
-      'Optimum ratio',
-      'optimum.ratio',
+      'Normal ratio',
+      'normal.ratio',
       UNITS.ratio,
       'Measured p50 over the p50 of the closed form of this network, of commands before the first harmful fault. 1: ' +
         'nothing is lost; clearly below 1: the network is not what it claims to be. –: there is no ' +

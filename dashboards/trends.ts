@@ -54,7 +54,7 @@ const RUN_COLUMNS = columns(
   ['commit.p50', 'commit p50'],
   ['commit.p99', 'commit p99'],
   'throughput',
-  ['optimum.ratio', 'optimum ratio'],
+  ['normal.ratio', 'normal ratio'],
   'machine',
   'started',
   'ended',
@@ -73,7 +73,7 @@ const RUNS = widths(
   )
     .overrideByName('revision', shortHash())
     .overrideByName('throughput', [{ id: 'unit', value: UNITS.perSecond }])
-    .overrideByName('optimum ratio', RATIO_COLUMN),
+    .overrideByName('normal ratio', RATIO_COLUMN),
   {
     began: 125,
     revision: 85,
@@ -86,7 +86,7 @@ const RUNS = widths(
     'commit p50': 95,
     'commit p99': 95,
     throughput: 95,
-    'optimum ratio': 115,
+    'normal ratio': 115,
   },
 );
 
@@ -122,7 +122,7 @@ export function trendsBoard(): Dashboard {
       row(
         9,
         ofCommits('Throughput', 'throughput', UNITS.perSecond, 'Commands answered ok per second.'),
-        ofCommits('Optimum ratio', 'optimum.ratio', UNITS.ratio, 'Measured p50 over that of the closed form.'),
+        ofCommits('Normal ratio', 'normal.ratio', UNITS.ratio, 'Measured p50 over that of the closed form.'),
       ),
       row(
         9,

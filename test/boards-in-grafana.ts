@@ -117,11 +117,11 @@ export function testBoardsInGrafana(influx: FilledInflux): void {
       const run = runOf('raft', 'local');
       const { page, panels, problems } = await shown('lab-run', run, theme);
       // Without a leader that stays there is no closed form to draw.
-      const hasForm = run.summary.metrics['optimum.ratio']?.value !== null;
+      const hasForm = run.summary.metrics['normal.ratio']?.value !== null;
       expect(problems.filter((problem) => hasForm || !problem.startsWith('Measured beside the closed form: '))).toEqual(
         [],
       );
-      expect(['Failed and unknown, by kind', 'Why this verdict', ...(hasForm ? [] : ['Optimum ratio'])]).toEqual(
+      expect(['Failed and unknown, by kind', 'Why this verdict', ...(hasForm ? [] : ['Normal ratio'])]).toEqual(
         expect.arrayContaining(silent('lab-run', panels)),
       );
       expectHeadline(panels, run);
@@ -221,14 +221,14 @@ export function testBoardsInGrafana(influx: FilledInflux): void {
   test.each([
     [
       'an answer that is an error',
-      { asked: 'optimum.ratio', status: 400, body: '{"error":"planted"}' },
-      'Optimum ratio: marked with an error',
+      { asked: 'normal.ratio', status: 400, body: '{"error":"planted"}' },
+      'Normal ratio: marked with an error',
     ],
-    ['an answer without rows', { asked: 'optimum.ratio', status: 200, body: '{"results":[{"statement_id":0}]}' }, null],
+    ['an answer without rows', { asked: 'normal.ratio', status: 200, body: '{"results":[{"statement_id":0}]}' }, null],
   ] as const)('%s is seen', async (_, intercept, problem) => {
     const { page, panels, problems } = await shown('lab-run', runOf('raft', 'local'), 'light', intercept);
     if (problem !== null) expect(problems).toContain(problem);
-    else expect(silent('lab-run', panels)).toContain('Optimum ratio');
+    else expect(silent('lab-run', panels)).toContain('Normal ratio');
     await page.context().close();
   });
 }

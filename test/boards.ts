@@ -74,7 +74,7 @@ export const HEADLINE: { readonly [panel: string]: string } = {
   'Commit p99': 'commit.p99',
   Errors: 'errors',
   'New leaders': 'leaderChanges',
-  'Optimum ratio': 'optimum.ratio',
+  'Normal ratio': 'normal.ratio',
 };
 
 export function readBoard(uid: string): Board {
