@@ -149,6 +149,9 @@ const KEYS: { readonly [path: string]: string } = {
   'run.measure': 'the measure window',
   'run.settle': 'at most so long for what is still open; at least load.timeout',
   'run.repeat': 'repetitions, each with a seed of its own; or by runner, such as { sim: 10 }, and the others run once',
+  ...Object.fromEntries(
+    Object.keys(REPEAT_BY_RUNNER.shape).map((runner) => [`run.repeat.${runner}`, `repetitions on ${runner}`]),
+  ),
   'run.seed': 'fixes all randomness',
   faults: 'what breaks, and when: { at: 20s, crash: leader, for: 5s }',
   expect:

@@ -16,7 +16,9 @@ const KEYS: { readonly [path: string]: string } = {
   files: 'texts to write before each start, by path, with the same placeholders',
   env: 'environment variables of the members, with the same placeholders',
   options:
-    'more placeholders with their defaults; an experiment changes them: protocols: [{ NAME: { option: value } }]',
+    'more placeholders with their defaults; an experiment changes them: protocols: [{ NAME: { option: value } }]. ' +
+    'A default may use {rtt}, {size} and the failure detection time of the experiment in ms, with a value for ' +
+    'experiments that set none: {round(failureDetection*0.1) or 100}',
   members: 'what {members} says of each member; { each: …, join: … } names what stands between them',
   client: 'how clients speak to it: a name, or { kind: name, … }',
   reads:

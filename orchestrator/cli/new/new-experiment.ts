@@ -11,11 +11,11 @@ export const experiment: Template = {
   text: (name) => `# yaml-language-server: $schema=./experiment.schema.json
 # What is asked here: who commits sooner on this network, and what does the loss of a leader cost?
 name: ${name}
-protocols: [${PROTOCOL_NAMES.join(', ')}]
+protocols: [${PROTOCOL_NAMES.slice(0, 3).join(', ')}]           # lab list shows the protocols
 nodes: 5                                  # or a list of regions of the network
-network: { wan: aws-5 }                   # lab list shows the networks
+network: { wan: aws-5 }                   # see lab wan; or your own: { rtt: 40ms, loss: 0.5% }
 load: { workload: register, keys: 8, reads: 20%, rate: 50/s, target: nearest }
-run: { warmup: 3s, measure: 15s, settle: 5s }
+run: { warmup: 3s, measure: 15s, settle: 5s, repeat: { sim: 5 } }   # one run cannot rank
 faults:
   - { at: 6s, crash: leader, for: 3s }    # lab list shows the faults
 expect: { commit.p50: below 5s, errors: below 100 }

@@ -19,7 +19,7 @@ async function ran(...argv: readonly string[]): Promise<string> {
 
 test('a new experiment and a new workload run as they are', async () => {
   expect(await ran('new', 'experiment', 'my-wan')).toContain('lab run my-wan.yaml --on sim');
-  await ran('run', 'my-wan.yaml', '--set', 'run.measure=8s');
+  expect(await ran('run', 'my-wan.yaml', '--duration', '8s', '--rate', '5/s')).toContain('5 runs');
   const { path, next } = JSON.parse(await ran('new', 'workload', 'my-load', '--json')) as {
     readonly path: string;
     readonly next: readonly string[];

@@ -28,7 +28,7 @@ export async function runPlans(
   setting: RunSetting,
   finished: Finished = { summaries: [], records: [], views: [] },
 ): Promise<Finished> {
-  keepHeapSmall();
+  keepHeapSmall(plans);
   const keep = ({ record, views }: Ran): void => {
     finished.views.push(...views);
     finished.records.push(record);
