@@ -24,8 +24,7 @@ function plugin(from = 'timer() {}', to = from): readonly string[] {
 test('unchanged code passes, is credited with nothing, and is told what changed and how to renew', async () => {
   const { code, stdout } = await gate(plugin());
   expect([code, stdout]).toEqual([0, expect.stringMatching(/^ok: /m)]);
-  expect(stdout).toMatch(/^far-apart-regions primary +\d+ identical(, 1 (within|beyond)[^,\n]*)?$/m);
-  expect(stdout).not.toMatch(/primary bytesPerCommit: .*, [+-][1-9]/);
+  expect(stdout).toMatch(/^far-apart-regions primary +\d+ identical$/m);
   expect(stdout).toMatch(/baseline is of an earlier version of the lab/);
   expect(stdout).toMatch(/^note {2}raft: the lab has since changed/m);
   expect(stdout).toMatch(/on unchanged code: lab gate --sim .*--plugin primary-1.ts --update --because/);

@@ -96,7 +96,7 @@ export async function runGate(given: GateFlags, stop: Stop): Promise<number> {
     return violated.length > 0 ? EXIT.claimViolated : EXIT.missed;
   }
   const subjects = measured.flatMap(({ job: { baseline, plans, asBefore }, measurement }) =>
-    subjectsOf(asBefore && baseline !== null ? withPresentHeader(baseline, plans) : baseline, measurement),
+    subjectsOf(asBefore && baseline !== null ? withPresentHeader(baseline, plans, measurement) : baseline, measurement),
   );
   const earlier = jobs.flatMap(({ baseline, plans, asBefore }) =>
     asBefore && baseline !== null ? [{ baseline, plans, registry: plugins.registry }] : [],

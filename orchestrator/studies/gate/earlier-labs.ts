@@ -7,7 +7,7 @@ import type { Registry } from '../../builtins.ts';
 import type { Experiment, Variant } from '../../experiment/experiment.ts';
 import { makePlansAsGiven, type PlanRequest } from '../../experiment/plan.ts';
 import type { Plan } from '../../kinds.ts';
-import type { Baseline } from './baseline.ts';
+import type { Baseline, Measurement } from './baseline.ts';
 import { numberOf } from './figures.ts';
 import type { Finding, Verdict } from './verdict.ts';
 
@@ -15,6 +15,8 @@ import type { Finding, Verdict } from './verdict.ts';
 const REWORKED = ['raft', 'paxos', 'stick', 'ccf', 'yasp'];
 /** Their latency counts as a regression where it is also this much further above their own optimum. */
 const LEAST_RISE_OF_RATIO = 0.05;
+/** A baseline has ten digits of each value. */
+const ROUNDING = 1e-8;
 const LATENCIES = ['commit.p50', 'commit.mean', 'commit.p99', 'apply.p50'];
 const TRAFFIC = ['messagesPerCommit', 'bytesPerCommit'];
 
@@ -43,7 +45,7 @@ function withEarlierYcsb(variant: Variant): Variant {
 }
 
 /** Each datagram carried the id of its plan, where it now has a tag. */
-export function withPresentHeader(baseline: Baseline, plans: readonly Plan[]): Baseline {
+export function withPresentHeader(baseline: Baseline, plans: readonly Plan[], now: Measurement): Baseline {
   const protocols = Object.entries(baseline.protocols).map(([label, measured]) => {
     const { bytesPerCommit, messagesPerCommit } = measured.figures;
     if (bytesPerCommit === undefined) return [label, measured] as const;
@@ -51,7 +53,11 @@ export function withPresentHeader(baseline: Baseline, plans: readonly Plan[]): B
       const id = plans.find((plan) => plan.label === label && plan.seed === baseline.seeds[index])?.id;
       const datagrams = numberOf(messagesPerCommit?.[index] ?? null);
       if (typeof value !== 'number' || id === undefined || datagrams === null) return value;
-      return value + datagrams * (runTag(id).length - id.length);
+      const adjusted = value + datagrams * (runTag(id).length - id.length);
+      const measuredNow = now.protocols[label]?.figures['bytesPerCommit']?.[index];
+      return typeof measuredNow === 'number' && Math.abs(adjusted / measuredNow - 1) < ROUNDING
+        ? measuredNow
+        : adjusted;
     });
     return [label, { ...measured, figures: { ...measured.figures, bytesPerCommit: bytes } }] as const;
   });
