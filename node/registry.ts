@@ -14,6 +14,9 @@ const REGISTERED: { readonly [name: string]: () => Promise<AnyProtocol> } = {
 
 export const PROTOCOL_NAMES: readonly string[] = Object.keys(REGISTERED);
 
+/** These have changed since gate baselines had no `model`. A protocol that you add does not belong here. */
+export const REWORKED: readonly string[] = ['raft', 'paxos', 'stick', 'yasp', 'ccf'];
+
 /** Returns null if no protocol has this name. */
 export async function importProtocol(name: string): Promise<AnyProtocol | null> {
   return Object.hasOwn(REGISTERED, name) ? ((await REGISTERED[name]?.()) ?? null) : null;

@@ -1,4 +1,4 @@
-// `lab gate --sim` with baselines that an earlier version measured (earlier-gate/, written by commit cf668f3): the lab's
+// `lab gate --sim` with baselines of an earlier version (earlier-gate/, written by commit cf668f3): the lab's
 // changes since then fail nothing, and a user's regression still does.
 
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

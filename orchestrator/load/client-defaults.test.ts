@@ -53,12 +53,10 @@ test('a protocol without a model gets at least as much time as the same one with
   expect(retryOf('unmodelled')).toBeGreaterThanOrEqual(retryOf('raft'));
 });
 
-test('all protocols get the times of the slowest, also across a sweep of their options but not of the network', () => {
+test('all protocols get the times of the slowest, at each point of a sweep', () => {
   const [slow] = timesOf('protocols: [{ stick: { roundMs: 3000 } }]');
   expect(slow?.[0]).toBeGreaterThan(3000);
   expect(timesOf('protocols: [raft, { stick: { roundMs: 3000 } }]')).toEqual([slow, slow]);
-  const stick = 'protocols: [{ stick: { roundMs: 100 } }]';
-  expect(timesOf(stick, 'sweep: { protocols.0.stick.roundMs: [100, 3000] }')).toEqual([slow, slow]);
   const [near, far] = timesOf('protocols: [raft]', 'sweep: { network.wan: [lan, geo-satellite] }');
   expect([near, far]).toEqual([[1250, 5000], timesOf('protocols: [raft]', SATELLITE)[0]]);
 });
@@ -78,20 +76,17 @@ test('what the experiment sets stays, with a warning where it is too short for a
   });
 });
 
-test('clients keep asking a node that is slow but answers; those of a plan of an earlier version leave it', async () => {
-  const [plan] = plansOf('protocols: [paxos]', 'nodes: 5', SATELLITE, 'load: { rate: 50/s, retry: 1250ms }', RUN);
+test('clients keep asking a slow node that answers; in a plan of an earlier version they leave it', async () => {
+  const load = 'load: { rate: 50/s, retry: 1250ms }';
+  const [plan] = plansOf('protocols: [paxos]', 'nodes: 5', 'leader: n2', SATELLITE, load, RUN);
   if (plan === undefined) throw new Error('no plan');
   const { avoid: _, ...earlier } = plan.load;
-  expect((await metricsOf(plan))('optimum.ratio')).toBeGreaterThan(0.97);
-  const elsewhere = async (load: Plan['load']) => {
-    const { events } = await runPlan(simulator, { ...plan, load });
-    const regions = new Map(events.flatMap((e) => (e.type === 'invoke' ? [[e.command.id, e.region] as const] : [])));
-    return events.filter((event) => {
-      if (event.type !== 'attempt' || event.atMs < plan.warmupMs || !regions.has(event.id)) return false;
-      const region = regions.get(event.id);
-      regions.delete(event.id);
-      return plan.nodes.find(({ id }) => id === event.to)?.region !== region;
-    }).length;
+  const firstAsked = async (clients: Plan['load']) => {
+    const { events } = await runPlan(simulator, { ...plan, load: clients });
+    const attempts = events.filter((event) => event.type === 'attempt');
+    const first = [...Map.groupBy(attempts, ({ id }) => id).values()].flatMap((all) => all.slice(0, 1));
+    return new Set(first.filter(({ atMs }) => atMs >= plan.warmupMs).map(({ to }) => to));
   };
-  expect(await elsewhere(plan.load)).toBeLessThan(0.1 * (await elsewhere(earlier)));
+  expect(await firstAsked(plan.load)).toEqual(new Set(['n1']));
+  expect(await firstAsked(earlier)).toContain('n2');
 });

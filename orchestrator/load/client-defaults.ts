@@ -2,7 +2,7 @@
 //
 // A retry that fires before a healthy commit can finish measures the client, not the protocol. But after a fault, tail
 // latency and errors depend on both settings, so each protocol having its own would rank them by their clients. All
-// protocols that meet the same conditions therefore get the settings that the slowest of them needs.
+// protocols at one point of a sweep therefore get the settings that the slowest of them needs.
 
 import { subjectOf } from '../builtins.ts';
 import type { Experiment, Variant } from '../experiment/experiment.ts';
@@ -21,21 +21,16 @@ export function planWithClientDefaults(
   experiment: Experiment,
   plansOf: (experiment: Experiment, once: boolean) => readonly Plan[],
 ): Plan[] {
-  const commitsUnder = new Map<string, Commit[]>();
-  const drafts = experiment.variants.map((variant) => {
-    const plans = plansOf({ ...experiment, variants: [variant] }, true);
-    const commits = commitsUnder.get(conditionsOf(variant)) ?? [];
-    commitsUnder.set(conditionsOf(variant), commits);
-    const own = plans.map((plan) => ({
+  const drafts = experiment.variants.map((variant) => ({
+    variant,
+    commits: plansOf({ ...experiment, variants: [variant] }, true).map((plan) => ({
       ...slowestCommit(plan, subjectOf(plan, experiment.registry)),
       label: plan.label,
       isSystem: plan.system !== undefined,
-    }));
-    commits.push(...own);
-    return { variant, own, commits };
-  });
+    })),
+  }));
   const byLabel = new Map(
-    drafts.flatMap(({ variant, own, commits }) => own.map((commit) => [commit.label, { variant, commit, commits }])),
+    drafts.flatMap((draft) => draft.commits.map((commit) => [commit.label, { ...draft, commit }])),
   );
   const variants = drafts.map(({ variant, commits }) => withClientTimes(variant, commits));
   return plansOf({ ...experiment, variants }, false).map((plan) => {
@@ -43,11 +38,6 @@ export function planWithClientDefaults(
     const warnings = draft === undefined ? [] : warningsOf(plan, draft.variant, draft.commit, draft.commits);
     return { ...plan, load: { ...plan.load, avoid: 'silent' }, warnings: [...plan.warnings, ...warnings] };
   });
-}
-
-/** Variants of a sweep that differ only in their protocols meet the same conditions. */
-function conditionsOf({ swept }: Variant): string {
-  return JSON.stringify(Object.entries(swept).filter(([path]) => !/^protocols\b/.test(path)));
 }
 
 function givesTimeout({ document, settings }: Variant): boolean {

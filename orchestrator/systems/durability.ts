@@ -8,7 +8,7 @@ export const POWER_LOSS = 'power-loss';
 
 const OUTCOMES = { true: 'ok', false: 'violated', unknown: 'unknown' } as const;
 
-/** Empty for a protocol of the lab, whose crashes do lose unsynced writes. Also works for results of earlier versions. */
+/** Empty for a protocol of the lab, whose crashes do lose unsynced writes. Works for older results too. */
 export function durabilityOf({ plan, verdicts }: Pick<Summary, 'plan' | 'verdicts'>): readonly DurabilityVerdict[] {
   if (plan.system === undefined) return [];
   const readBack = verdicts.find(({ check }) => check === 'durability');

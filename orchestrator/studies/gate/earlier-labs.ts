@@ -2,6 +2,7 @@
 // still must. Each change is therefore undone for the comparison where that is possible: defaults are planned as they
 // were, and the old frame header is taken out of the baseline's bytes. Only what cannot be undone is excused.
 
+import { REWORKED } from '../../../node/registry.ts';
 import { runTag } from '../../../node/wire.ts';
 import type { Registry } from '../../builtins.ts';
 import type { Experiment, Variant } from '../../experiment/experiment.ts';
@@ -11,9 +12,7 @@ import type { Baseline, Measurement } from './baseline.ts';
 import { numberOf } from './figures.ts';
 import type { Finding, Verdict } from './verdict.ts';
 
-/** The built-in protocols that have changed since. */
-const REWORKED = ['raft', 'paxos', 'stick', 'ccf', 'yasp'];
-/** Their latency counts as a regression where it is also this much further above their own optimum. */
+/** The latency of a reworked protocol has regressed where it is also this much further above its optimum. */
 const LEAST_RISE_OF_RATIO = 0.05;
 /** A baseline has ten digits of each value. */
 const ROUNDING = 1e-8;
@@ -129,9 +128,7 @@ export function remarksOnEarlier(earlier: readonly Earlier[], update: string): r
         ]),
     ...(transferring.length === 0
       ? []
-      : [
-          `${transferring.join(', ')}: messages and bytes are not guarded where state transfers, which changed, can occur`,
-        ]),
+      : [`${transferring.join(', ')}: traffic is not guarded where state transfers can occur, as they changed`]),
     `to guard every metric under today's defaults, run on unchanged code: ${update}`,
   ];
 }
