@@ -56,14 +56,11 @@ async function broken(name: string, protocol: AnyProtocol, bytes = NODE_BYTES): 
   return lines;
 }
 
-/** Its short rounds carry too little to work off the backlog in time. */
-const KNOWN = ['overload-clients stick'];
 const cases = PROTOCOLS.flatMap((protocol) => names.map((name) => ({ name, protocol })));
 
 test.each(sampleOf(6, cases))('$protocol passes $name', async ({ name, protocol }) => {
   const [found] = BUILTINS.protocols.filter((each) => each.name === protocol);
-  const isKnown = KNOWN.includes(`${name} ${protocol}`);
-  expect((await broken(name, found as AnyProtocol)).length > 0).toBe(isKnown);
+  expect(await broken(name, found as AnyProtocol)).toEqual([]);
 });
 
 const PLANTED: readonly (readonly [experiment: string, error: string, protocol: AnyProtocol, noticed: RegExp])[] = [

@@ -2,7 +2,6 @@
 // that none crosses the link twice, and has one fetch in flight, of a size that the link carries. Nothing here is
 // durable, and safety depends on none of it.
 
-import type { NodeId } from '../../contract.ts';
 import { RoundTrip } from '../../kit/round-trip.ts';
 import { type Consensus, type Ref, refTo } from './chain.ts';
 
@@ -70,7 +69,7 @@ const MAX_ANSWER_BYTES = 16 << 20;
 /** Answers grow while they take less than this or than two rounds, which are at least four round trips. */
 const ANSWER_MS = 200;
 const FIRST_TIMEOUT_MS = 200;
-const MAX_TIMEOUT_MS = 3200;
+const MAX_TIMEOUT_MS = 1600;
 
 /** Paces the fetches of a node that is far behind. */
 export class FetchPace {
@@ -80,34 +79,38 @@ export class FetchPace {
   bytes = FIRST_ANSWER_BYTES;
   /** How long the last answer took. Other traffic can pause the next one about as long. */
   answerMs = 0;
-  open: { readonly to: NodeId; readonly sentMs: number; heardMs: number } | null = null;
+  /** The number of the latest fetch. */
+  serial = 0;
+  open: { readonly sentMs: number; heardMs: number } | null = null;
 
   constructor(roundMs: number) {
     this.roundMs = roundMs;
   }
 
   /** Whether a fetch may leave now. If so, it counts as sent, and asks for `bytes`. */
-  admit(to: NodeId, nowMs: number): boolean {
+  admit(nowMs: number): boolean {
     if (this.open !== null) {
-      if (nowMs < this.open.heardMs + Math.max(this.roundMs, this.answerMs, this.waits.timeoutMs)) return false;
+      const timeoutMs = Math.min(MAX_TIMEOUT_MS, Math.max(this.answerMs, this.waits.timeoutMs));
+      if (nowMs < this.open.heardMs + Math.max(this.roundMs, timeoutMs)) return false;
       this.waits.backOff();
       this.bytes = Math.max(MIN_ANSWER_BYTES, this.bytes >> 1);
     }
-    this.open = { to, sentMs: nowMs, heardMs: nowMs };
+    this.serial++;
+    this.open = { sentMs: nowMs, heardMs: nowMs };
     return true;
   }
 
   /** A message of an answer has arrived. One of an earlier answer shows that the link is slow, not dead. */
-  answered(from: NodeId, isLast: boolean, nowMs: number): void {
+  answered(serial: number | undefined, isLast: boolean, nowMs: number): void {
     const { open } = this;
     if (open === null) return;
     const waitedMs = nowMs - open.heardMs;
     open.heardMs = nowMs;
-    if (from !== open.to) return;
+    if (serial !== this.serial) return;
     this.waits.sample(waitedMs);
     if (!isLast) return;
     this.open = null;
-    this.answerMs = Math.min(MAX_TIMEOUT_MS, nowMs - open.sentMs);
+    this.answerMs = nowMs - open.sentMs;
     if (this.answerMs < Math.max(ANSWER_MS, 2 * this.roundMs)) this.bytes = Math.min(MAX_ANSWER_BYTES, 2 * this.bytes);
   }
 }

@@ -370,7 +370,9 @@ describe('a node that is far behind', () => {
     const { machine, taken, rounds, committed } = server([one], 1);
     for (const round of [10, 11]) machine.catchUp.keepOrphan(at(round));
     for (const from of ['n2', 'n3']) machine.catchUp.fetch(from, refTo(at(11)));
-    expect(taken()).toEqual([['n2', { fetch: { round: 9, from: [refTo(one)], to: refTo(at(9)), bytes: 16_384 } }]]);
+    expect(taken()).toEqual([
+      ['n2', { fetch: { round: 9, from: [refTo(one)], to: refTo(at(9)), bytes: 16_384, serial: 1 } }],
+    ]);
     machine.catchUp.receiveCatchup('n2', catchup(refTo(at(9)), long.slice(1, 9), refTo(at(11))));
     expect([rounds().at(-1), committed.at(-1), taken(), machine.catchUp.orphans.bytes]).toEqual([11, 11, [], 0]);
   });
@@ -387,11 +389,13 @@ describe('a node that is far behind', () => {
 
   test('doubles quick answers, and after a timeout halves them and waits twice as long', () => {
     const pace = new FetchPace(20);
-    const asks = (nowMs: number) => (pace.admit('n2', nowMs) ? pace.bytes : null);
+    const asks = (nowMs: number) => (pace.admit(nowMs) ? pace.bytes : null);
     expect([0, 199, 200, 599, 600].map(asks)).toEqual([16_384, null, 8192, null, 4096]);
-    pace.answered('n2', true, 610);
+    pace.answered(2, true, 605);
+    expect(asks(605)).toBeNull();
+    pace.answered(3, true, 610);
     expect(asks(610)).toBe(8192);
-    pace.answered('n2', true, 900);
+    pace.answered(4, true, 900);
     expect(asks(900)).toBe(8192);
   });
 

@@ -59,13 +59,13 @@ export class CatchUp {
     const name = `${from} ${known.hash} ${to?.hash}`;
     // With orphans, what is missing is large, and may well be on its way over a slower link.
     const isPaced = this.orphans.bytes > 0 || this.#isFarBehind(to?.round ?? this.rounds.clockRound);
-    if (isPaced ? !this.pace.admit(from, this.env.now()) : this.asked.has(name)) return;
+    if (isPaced ? !this.pace.admit(this.env.now()) : this.asked.has(name)) return;
     this.asked.add(name);
     const { confirmedRef, chain } = this.state;
     const ends = known.hash === confirmedRef.hash ? [known] : [known, confirmedRef];
     const gap = to === null ? null : this.orphans.gapBefore(to);
     const wanted = gap !== null && chain.lengths.has(gap.hash) ? to : gap;
-    const size = isPaced ? { bytes: this.pace.bytes } : {};
+    const size = isPaced ? { bytes: this.pace.bytes, serial: this.pace.serial } : {};
     this.env.sendBeforeDurable(from, { fetch: { round: this.rounds.round, from: ends, to: wanted, ...size } });
   }
 
@@ -124,7 +124,7 @@ export class CatchUp {
    * Answers with what follows the first consensus of `from` that this chain contains, in up to eight messages, or with
    * a snapshot if that is forgotten.
    */
-  answerFetch(by: NodeId, { from, to, bytes }: Fetch): void {
+  answerFetch(by: NodeId, { from, to, bytes, serial }: Fetch): void {
     const { env } = this;
     const { chain } = this.state;
     const wanted = to === null ? undefined : chain.lengths.get(to.hash);
@@ -143,8 +143,9 @@ export class CatchUp {
     if (last === undefined) parts.push([]);
     else if (bytes === undefined && !this.repeats.admit(by, known.round + 1, last.round, env.now())) return;
     const [round, confirmed] = [this.rounds.round, this.state.confirmedRef];
+    const echo = serial === undefined ? {} : { serial };
     for (const [index, consensuses] of parts.entries())
-      this.state.send(by, { catchup: { round, to, consensuses, confirmed, left: parts.length - 1 - index } });
+      this.state.send(by, { catchup: { round, to, consensuses, confirmed, left: parts.length - 1 - index, ...echo } });
   }
 
   /** The messages of an answer, with at least one consensus. A paced one has several, each of which shows progress. */
@@ -218,19 +219,17 @@ export class CatchUp {
   }
 
   /** An answer without consensuses only says what is decided. */
-  receiveCatchup(from: NodeId, { to, consensuses, confirmed, left }: Catchup): void {
+  receiveCatchup(from: NodeId, { to, consensuses, confirmed, left, serial }: Catchup): void {
     const { chain } = this.state;
-    // If a duplicate ended the open fetch, every later answer would be duplicated too.
-    const last = consensuses.at(-1);
-    const isDuplicate = last !== undefined && chain.lengths.has(refTo(last).hash);
-    this.pace.answered(from, left === 0 && !isDuplicate, this.env.now());
+    this.pace.answered(serial, left === 0, this.env.now());
     if (consensuses.length > 0 && !this.#follows(consensuses, confirmed)) {
       for (const consensus of consensuses) this.keepOrphan(consensus);
       return;
     }
     this.adoptOrphans();
     // Until the sender's last decision has arrived, each consensus tells of an earlier one.
-    const length = chain.lengths.get(confirmed.hash) ?? chain.lengths.get(last?.confirmed?.hash ?? '') ?? 0;
+    const length =
+      chain.lengths.get(confirmed.hash) ?? chain.lengths.get(consensuses.at(-1)?.confirmed?.hash ?? '') ?? 0;
     if (length > this.state.confirmed) {
       // A node that gets on like this needs no snapshot.
       this.transfer.arriving = null;

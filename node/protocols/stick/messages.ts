@@ -41,6 +41,7 @@ export type Catchup = {
   readonly consensuses: readonly Consensus[];
   readonly confirmed: Ref;
   readonly left: number;
+  readonly serial?: number;
 };
 
 export type Message =
@@ -118,22 +119,29 @@ function answerOf({ round, voter, hash }: Fields): Answer | null {
   return isNatural(round) && typeof voter === 'string' && typeof hash === 'string' ? { round, voter, hash } : null;
 }
 
-/** `bytes` is the size of the answer that a node which is far behind asks for. */
-export type Fetch = { readonly from: readonly Ref[]; readonly to: Ref | null; readonly bytes?: number };
+/** A paced fetch says how large the answer may be, and has a number that the answer repeats. */
+export type Fetch = {
+  readonly from: readonly Ref[];
+  readonly to: Ref | null;
+  readonly bytes?: number;
+  readonly serial?: number;
+};
 
-function fetchOf({ from, to, bytes }: Fields): Fetch | null {
+const serialOf = (serial: Json | undefined): { readonly serial?: number } => (isNatural(serial) ? { serial } : {});
+
+function fetchOf({ from, to, bytes, serial }: Fields): Fetch | null {
   const known = listOf(from, refOf);
   const wanted = to === null || to === undefined ? null : refOf(to);
   if (known === null || (wanted === null && to !== null)) return null;
-  return { from: known, to: wanted, ...(isNatural(bytes) ? { bytes } : {}) };
+  return { from: known, to: wanted, ...(isNatural(bytes) ? { bytes } : {}), ...serialOf(serial) };
 }
 
-function catchupOf({ to, consensuses, confirmed, left }: Fields): Catchup | null {
+function catchupOf({ to, consensuses, confirmed, left, serial }: Fields): Catchup | null {
   const list = listOf(consensuses, proposalOf);
   const ref = refOf(confirmed);
   return list === null || ref === null || !isNatural(left)
     ? null
-    : { to: refOf(to), consensuses: list, confirmed: ref, left };
+    : { to: refOf(to), consensuses: list, confirmed: ref, left, ...serialOf(serial) };
 }
 
 const READERS = {
