@@ -7,6 +7,7 @@ import { describe, expect, test } from 'vitest';
 import type { AnyProtocol } from '../node/contract.ts';
 import { paxos } from '../node/protocols/paxos.ts';
 import { raft } from '../node/protocols/raft.ts';
+import { stick } from '../node/protocols/stick.ts';
 import { BUILTINS, createRegistry } from '../orchestrator/builtins.ts';
 import { ExperimentDocument } from '../orchestrator/experiment/document.ts';
 import { experimentOf } from '../orchestrator/experiment/experiment.ts';
@@ -91,7 +92,12 @@ describe('an error that is planted is noticed', () => {
     expect(await broken('corruption-bits', raft, { ...NODE_BYTES, crc32 })).toContain('integrity');
   });
 
-  test('by some experiment for each one, and by overload-clients in a protocol that comes with the lab', () => {
+  test('by overload-clients: a round carries little more than the usual load', async () => {
+    const cramped = { ...stick, defaults: { ...stick.defaults, batchBytes: 300 } };
+    expect((await broken('overload-clients', cramped)).join()).toContain('recovered');
+  });
+
+  test('by some experiment for each one', () => {
     expect(names.filter((name) => !PLANTED.some(([experiment]) => experiment === name))).toEqual([
       'corruption-bits',
       'overload-clients',

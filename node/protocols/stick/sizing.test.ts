@@ -1,4 +1,4 @@
-// Tests that batch, message and round follow from the load and the links, and that a load which does not fit is warned of.
+// Tests that batch, message and round follow from the load and the links, and the warnings for too much load.
 
 import { describe, expect, test } from 'vitest';
 import type { Facts } from '../../contract.ts';
