@@ -33,7 +33,7 @@ export type FaultInterval = {
 export type TimelineFault = FaultInterval & {
   /**
    * outage: it caused one. slowdown: requests took longer or failed. contributed: it did no harm alone, but a later
-   * fault would have done none without it. harmless: requests were served as before. unknown: it caused no outage, and
+   * fault would have done less without it. harmless: requests were served as before. unknown: it caused no outage, and
    * too few requests before or during it show whether it slowed them.
    */
   readonly effect: 'outage' | 'slowdown' | 'contributed' | 'harmless' | 'unknown';
@@ -82,6 +82,6 @@ export type TimelineOutage = {
   readonly causes: readonly number[];
   /** It was the end of the fault that caused it, such as a heal or a restart. */
   readonly byEnd: boolean;
-  /** Earlier faults without which the cause would have done no such harm. */
+  /** Earlier faults without which the cause would have done no harm, or less. */
   readonly contributing: readonly number[];
 };

@@ -2,9 +2,9 @@
 // of the live points stays beside the exact ones, and a refusal is told in one line.
 
 import { spawn } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Plan, Summary } from '../orchestrator/kinds.ts';
@@ -12,6 +12,7 @@ import { readEvents } from '../orchestrator/runners/run/event-file.ts';
 import { Aggregator, commonTags } from '../orchestrator/sinks/aggregator.ts';
 import { MEASUREMENTS } from '../orchestrator/sinks/measurements.ts';
 import type { Point } from '../orchestrator/sinks/points.ts';
+import { filled, queriesOf, readBoard } from './boards.ts';
 import { InfluxServer, type InfluxVersion, skipsInflux } from './influx-server.ts';
 import { recordRun } from './recorded-run.ts';
 import { ROOT } from './tree.ts';
@@ -151,6 +152,34 @@ describe.each(['1.x', '2.7'] as const satisfies readonly InfluxVersion[])('Influ
       expect(await readBack(server, run)).not.toEqual(first);
       expect(await lab(['replay', folder, '--sink', 'influx'], server.env)).toMatchObject({ code: 0 });
       expect(await readBack(server, run)).toEqual(first);
+    });
+
+    test('the dashboards show an outage under the fault that caused it', async () => {
+      const out = join(place, version, 'cause');
+      const faults = ['--fault', 'clock-drift:n3@0s,drift=200ppm', '--fault', 'crash:leader@2s,for=2s'];
+      const ran = await lab(
+        ['run', 'raft', ...faults, '--duration', '6s', '--sink', 'influx', '--out', out],
+        server.env,
+      );
+      expect(ran.code, ran.stderr).toBe(0);
+      const [file = ''] = globSync(join(out, '*', '*', 'summary.json'));
+      const { metrics } = JSON.parse(readFileSync(file, 'utf8')) as Summary;
+      const { run } = expectedOf(dirname(file));
+      const shown = async (board: string, title: string, column: string) => {
+        const { query = '' } = queriesOf(readBoard(board)).find(({ panel }) => panel?.title === title) ?? {};
+        const [rows] = await server.query(filled(query, { run }, { fromMs: 0, toMs: Date.now() + 60_000 }, '10s'));
+        return rows?.values.map((row) => row[rows.columns.indexOf(column)]);
+      };
+      const downtimeMs = metrics['downtime']?.value;
+      expect(downtimeMs).toBeGreaterThan(0);
+      expect(await shown('lab-run', 'Faults', 'downtime_ms')).toEqual([0, downtimeMs]);
+      expect(await shown('lab-run', 'Faults', 'effect')).toEqual([
+        'harmless',
+        expect.stringMatching(/^caused .*outage/),
+      ]);
+      expect(await shown('lab-compare', 'Runs', 'downtime')).toEqual([downtimeMs]);
+      expect(await shown('lab-compare', 'Outages', 'downtime')).toEqual([downtimeMs]);
+      expect(await shown('lab-start', 'Newest runs', 'downtime')).toContain(downtimeMs);
     });
 
     test('fields have the types of the table', async () => {

@@ -63,11 +63,13 @@ export function blame(stall: Stall, scene: Scene): Blame & { readonly isExplaine
   const near = { ...scene, impairments };
   const certain = blocked(near, onset, false);
   const first = certain ?? ranked(near, onset, stall);
-  // A second fault may take the majority away before the cluster has recovered from the first.
+  // Another fault may keep a majority from forming, and so prolong the outage.
   const later = impairments
     .filter(({ fromMs, toMs }) => fromMs > onset.fromMs && (toMs > fromMs || scene.isStable))
     .flatMap(({ fault, fromMs }) => {
-      const blocking = blockingAt(near, fromMs, false, fromMs > onset.toMs && !isNewLeader(near, stall, fromMs));
+      const isLed = fromMs <= onset.toMs || isNewLeader(near, stall, fromMs);
+      const ofAll = blockingAt(near, fromMs, false, true);
+      const blocking = ofAll.length > 0 || !isLed ? ofAll : blockingAt(near, fromMs, false);
       return blocking.includes(fault) ? [{ fault, blocking }] : [];
     });
   const causes = [...new Set([...first.causes, ...later.map(({ fault }) => fault)])];

@@ -36,9 +36,9 @@ export type Found = {
   readonly usualMs: number;
   /**
    * Whether a stall may be a pause between arrivals: only a few requests hung, as they do at a crashed follower, and
-   * the next one was served promptly.
+   * the next one was served promptly. isLed: the leader is known to have stayed, so no such proof is needed.
    */
-  readonly isLull: (stall: Stall) => boolean;
+  readonly isLull: (stall: Stall, isLed: boolean) => boolean;
 };
 
 export function findOutages({ requests, commitsMs, window, roundMs, disturbed, slowed }: Traffic): Found {
@@ -60,10 +60,10 @@ export function findOutages({ requests, commitsMs, window, roundMs, disturbed, s
   const long = merged(listOf(stalls.filter((stall) => exceeds(lengthOf(stall), usualMs))));
   const outages = roundMs === null ? beyondLatency(long, requests, slowed) : long;
   const { sentMs, tookMs } = latenciesOf(outages.length === 0 ? [] : requests);
-  const isLull = (stall: Stall) => {
+  const isLull = (stall: Stall, isLed: boolean) => {
     const first = countBelow(sentMs, stall.fromMs);
     const some = tookMs.subarray(first, Math.min(first + MOST_HUNG + 1, countBelow(sentMs, stall.toMs)));
-    return stall.ended && some.some((ms) => ms < lengthOf(stall) / 2);
+    return (isLed && some.length <= MOST_HUNG) || (stall.ended && some.some((ms) => ms < lengthOf(stall) / 2));
   };
   return { outages, normalGapMs, usualMs, isLull };
 }

@@ -82,7 +82,9 @@ export class TimelineBuilder {
       .flatMap((stall): readonly TimelineOutage[] => {
         const { isExplained, ...blamed } = blame(stall, scene);
         const { fromMs, toMs, ended } = stall;
-        return isExplained || !found.isLull(stall) ? [{ fromMs, toMs, ended, ...blamed }] : [];
+        // In a closed loop few requests are sent during any stall, since every client waits.
+        const isLed = isStable && leaders.at(fromMs) !== null && this.#plan.load.ratePerSecond !== null;
+        return isExplained || !found.isLull(stall, isLed) ? [{ fromMs, toMs, ended, ...blamed }] : [];
       })
       .filter((outage, place, all) => !isEcho(outage, all[place - 1]));
     const intervals = this.faults.intervals.filter(({ fromMs }) => fromMs < window.toMs);

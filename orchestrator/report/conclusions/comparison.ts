@@ -53,10 +53,11 @@ function ranked(sides: readonly Side[], isAll: boolean): readonly string[] {
     ? `${labels([best, ...same])} cannot be told apart`
     : `${labels(same)} cannot be told apart from ${best.label}`;
   const first = best.median === 0 ? `${best.label} has none` : `${best.label} is ${isAll ? 'fastest' : 'faster'}`;
+  const than = same.some(({ median }) => median >= CLOSE * best.median) ? ` as ${best.label}` : '';
   const times = slower.map(({ label, median }, place) => {
     if (best.median === 0) return `${label} takes ${duration(median)}`;
     const factor = (median / best.median).toFixed(median < 10 * best.median ? 1 : 0);
-    return place === 0 ? `${label} takes ${factor} times as long` : `${label} ${factor} times`;
+    return place === 0 ? `${label} takes ${factor} times as long${than}` : `${label} ${factor} times`;
   });
   return [
     ...(same.length > 0 ? [alike] : close.length > 0 ? [] : [first]),

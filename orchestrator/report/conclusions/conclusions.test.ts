@@ -58,13 +58,13 @@ describe('the cause of an outage', () => {
     expect(said).toContain('the crash of n3 was harmless');
   });
 
-  test('is no follower at which a few requests hang while the next is served at once', async () => {
-    const { summary, said } = await ran('{ at: 4s, crash: n3, for: 9s }', {
+  test.each(['crash', 'pause'])('is no %s of a follower at which a few requests hang', async (fault) => {
+    const { summary, said } = await ran(`{ at: 4s, ${fault}: n3, for: 3s }`, {
       load: '{ rate: 4/s, reads: 0%, target: spread }',
       run: '{ warmup: 1s, measure: 15s, seed: 1 }',
     });
     expect(summary.metrics['downtime']?.value).toBe(0);
-    expect(said).toMatch(/the crash of n3 caused no outage but delayed \d+ request/);
+    expect(said).toMatch(/of n3 caused no outage but delayed \d+ request/);
   });
 
   test('is the second crash on top of the first, and has no known length where it does not end', async () => {
@@ -73,6 +73,13 @@ describe('the cause of an outage', () => {
     expect(said).toContain('the crash of n2, on top of the crash of n3, stopped it for more than');
     expect(timeline.faults.map(({ effect }) => effect)).toEqual(['contributed', 'outage']);
     expect(summary.metrics['downtime']?.bound).toBe('>');
+  });
+
+  test('is a partition on top of a crash that keeps the larger side from electing a leader', async () => {
+    const { said } = await ran('{ at: 1s, crash: n5 }, { at: 3s, partition: "n1 n2 | n3 n4 n5", for: 2s }', {
+      nodes: '5',
+    });
+    expect(said).toContain('the partition n1 n2 | n3 n4 n5, on top of the crash of n5, stopped it');
   });
 
   test('is both of two faults that strike at once', async () => {
@@ -108,7 +115,11 @@ test.each([
     { spares: '1' },
     'n4 was never promoted',
   ],
-  ['{ at: 1s, crash: n3 }, { at: 4s, remove-node: n2 }', {}, 'n2 was never removed'],
+  [
+    '{ at: 1s, crash: n3 }, { at: 4s, remove-node: n2 }',
+    {},
+    'n2 was never removed: .*no-quorum.*strictReconfigCheck: false',
+  ],
   [
     '{ at: 1s, partition: "n3 | n1 n2" }, { at: 2s, transfer-leader: n3 }',
     {},

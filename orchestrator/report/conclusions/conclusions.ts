@@ -64,7 +64,7 @@ export function resultSentences(groups: readonly Group[]): readonly string[] {
   });
   return [
     ...groups.flatMap(({ label, runs }) => (failuresOf(runs) === null ? [] : `${label}: ${failuresOf(runs)}.`)),
-    `${capitalized(cause)} stopped`,
+    `${capitalized(cause)} stopped (median and range of the runs):`,
     ...lines,
     ...(shared.length === 0 ? [] : [`${capitalized(shared.join('; '))}.`]),
   ];

@@ -2,7 +2,7 @@
 
 import { duration, lowerMedian } from '../../format/figures.ts';
 import { counted, listed } from '../../format/text.ts';
-import type { Figure, Summary, TimelineFault, TimelineOutage } from '../../kinds.ts';
+import type { Figure, Plan, Summary, TimelineFault, TimelineOutage } from '../../kinds.ts';
 import { lengthOf } from '../../metrics/timeline/stalls.ts';
 import { causeInWords, faultName, faultsOf, slowdownInWords, unmetInWords } from './fault-words.ts';
 import { durationInWords, medianInWords, rangeInWords } from './spread.ts';
@@ -71,7 +71,10 @@ export function settingsOf(runs: readonly Summary[], { outage }: Charge): readon
   if (!outage.ended) return [];
   const detection = runs[0]?.timeline?.detection ?? null;
   const gapMs = lowerMedian(runs.flatMap(({ timeline }) => timeline?.normalGapMs ?? []).sort((a, b) => a - b)) ?? 0;
-  const setting = detection === null ? [] : [`${detection.name} ${rangeInWords(detection.fromMs, detection.toMs)}`];
+  const setting =
+    detection === null
+      ? systemTimeouts(runs[0]?.plan)
+      : [`${detection.name} ${rangeInWords(detection.fromMs, detection.toMs)}`];
   if (detection !== null && detection.fromMs === detection.toMs && Math.abs(gapMs / detection.toMs - 1) < NOTABLE_GAP)
     return [`normal gap: one ${detection.name}, ${duration(detection.toMs)}`];
   const [only] = outage.causes.length + outage.contributing.length === 1 && runs.length === 1 ? outage.causes : [];
@@ -81,6 +84,15 @@ export function settingsOf(runs: readonly Summary[], { outage }: Charge): readon
     ...(p5Ms === null || p95Ms === null ? [] : [`9 of 10 elections take ${rangeInWords(p5Ms, p95Ms)}`]),
     ...(gapMs >= NOTABLE_GAP * lengthOf(outage) ? [`normal gap ${duration(gapMs)}`] : []),
   ];
+}
+
+/** The options of a system that follow failureDetection. Its file does not say in which unit they are. */
+function systemTimeouts(plan: Plan | undefined): readonly string[] {
+  const values = (plan?.options ?? {}) as { readonly [name: string]: string | number };
+  const names = Object.entries(plan?.system?.options ?? {}).flatMap(([name, template]) =>
+    String(template).includes('failureDetection') ? name : [],
+  );
+  return names.length === 0 ? [] : [names.map((name) => `${name}=${values[name]}`).join(', ')];
 }
 
 /** Clauses about outages, in which 'it' is the protocol. skipped: so many of the worst have been told. */
@@ -93,11 +105,14 @@ export function outageClauses(runs: readonly Summary[], skipped = 0): readonly s
   });
   const rest = caused.slice(MOST_NAMED).flatMap(({ figures }) => figures);
   const longest = rest.reduce((most, each) => ((each.value ?? 0) > (most?.value ?? 0) ? each : most), rest[0]);
-  const unexplained = chargesOf(runs).filter(({ outage }) => outage.causes.length === 0);
+  // A rare short stall, such as a round that packet loss cost, would only distract from the faults.
+  const isNotable = ({ outage, figures }: Charge) =>
+    2 * figures.length > runs.length || caused.every((charge) => lengthOf(outage) > lengthOf(charge.outage));
+  const unexplained = chargesOf(runs).filter((charge) => charge.outage.causes.length === 0 && isNotable(charge));
   return [
     ...named.slice(skipped),
     ...(longest === undefined ? [] : [`other faults stopped it too, the longest for ${durationInWords(longest)}`]),
-    ...unexplained.map((charge) => `without any fault to explain it, it stalled ${lengthInWords(charge, runs, [])}`),
+    ...unexplained.map((charge) => `it stalled ${lengthInWords(charge, runs, [])}, which no fault explains`),
   ];
 }
 

@@ -39,7 +39,7 @@ export function effectInWords(summary: Summary, { index, effect, slowdown, outag
     ].join(', ');
   }
   const helped = names(all.filter(({ contributing }) => contributing.includes(index)).flatMap(({ causes }) => causes));
-  const later = helped === '' ? '' : `; without it ${helped} would have caused no outage`;
+  const later = helped === '' ? '' : `; without it ${helped} would have done less harm`;
   if (slowdown !== undefined) return `${slowdownInWords(slowdown, summary)}${later}`;
   if (effect === 'harmless') return 'harmless';
   if (effect === 'contributed') return `harmless alone${later || ', but not together with a later fault'}`;

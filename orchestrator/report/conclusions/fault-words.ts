@@ -29,6 +29,7 @@ const NOUNS: { readonly [fault: string]: readonly [string, string | null] } = {
   detach: ['network detachment', 'of'],
 };
 const MOST_NODES = 3;
+const FORCED = 'the protocol option strictReconfigCheck: false';
 
 export function faultsOf(runs: readonly Summary[], index: number): readonly TimelineFault[] {
   return runs.flatMap(({ timeline }) => timeline?.faults.find((fault) => fault.index === index) ?? []);
@@ -102,8 +103,9 @@ function refusalInWords(reason: string, asked: Unmet['asked']): string {
   if (reason === 'busy')
     return 'the leader refused the change (busy: a node was behind, or another change was pending)';
   if (reason !== 'no-quorum') return `the leader refused the change (${reason})`;
-  const forced = 'the protocol option strictReconfigCheck: false forces it';
-  return asked === 'removal'
-    ? `the leader refused a change that leaves no live quorum (no-quorum); ${forced}`
-    : 'the leader refused the change (no-quorum: the new node or a quorum of the new members did not answer)';
+  if (asked === 'removal')
+    return `the leader refused a change that leaves no live quorum (no-quorum); ${FORCED} forces it`;
+  const silent =
+    'the leader refused the change (no-quorum: the new node or a quorum of the new members did not answer)';
+  return asked === 'replacement' ? `${silent}; ${FORCED} skips the quorum check` : silent;
 }

@@ -18,7 +18,7 @@ import { agreementSection } from './sections/agreement.ts';
 import { curveSection, type CurveSection, curveSections } from './sections/curves.ts';
 import { figureTable, optimumTable, originDetails, predictionTable } from './sections/details.ts';
 import { faultCosts } from './sections/fault-costs.ts';
-import { findings, headline, trustLine } from './sections/headline.ts';
+import { faultSummary, headline, trustLine } from './sections/headline.ts';
 import { machinesSection } from './sections/machines.ts';
 import { networkSection } from './sections/network.ts';
 import { drawn, overTime, panels } from './sections/over-time.ts';
@@ -44,7 +44,7 @@ export function renderPage(records: readonly RunRecord[]): string {
     style: SPACE_TIME_STYLE,
     header: html`<h1><b>${theirs(names)}</b> · ${conditions(records)}</h1>
 <p class="headline">${headline(groups, sweep === null ? null : sweepSentence(sweep))}</p>\
-${findings(groups)}<p class="trust">${trustLine(groups)}</p>`,
+${faultSummary(groups)}<p class="trust">${trustLine(groups)}</p>`,
     main: html`${sweep === null ? overview(groups) : sweepAsAWhole(sweep, along, summaries)}
 ${foldedLast([
   violations(groups),

@@ -45,7 +45,7 @@ export function headline(groups: readonly RunGroup[], sweep: Html | null): Html 
 }
 
 /** What each fault did to each protocol, as the terminal says it; null without faults. */
-export function findings(groups: readonly RunGroup[]): Html | null {
+export function faultSummary(groups: readonly RunGroup[]): Html | null {
   const told = firstOfEach(toldOf(groups));
   if (told.length > MOST_GROUPS || !told.some(({ runs }) => runs.some(hasFaults))) return null;
   const sentences = told.flatMap((group) => resultSentences([group]));
@@ -203,14 +203,15 @@ export function trustLine(groups: readonly RunGroup[]): string {
   const invalid = summaries.filter((summary) => summary.invalid.length > 0).length;
   const parts = [
     violations > 0
-      ? `${counted(violations, 'safety claim')} violated: the figures of such runs are void`
+      ? `${counted(violations, 'safety claim')} violated: the results of such runs are void`
       : verdicts.length > 0
         ? 'No safety claim was violated'
         : 'Safety was not checked',
+    summaries.some(({ plan }) => plan.system !== undefined) ? 'power loss was not checked' : [],
     findings > 0 ? `${counted(findings, 'finding')}: violated, but the protocol does not claim it` : [],
     unknown > 0 ? `${counted(unknown, 'check')} of unknown outcome` : [],
     invalid > 0 ? `${counted(invalid, 'run')} invalid as a measurement` : [],
-    summaries.some(({ partial }) => partial) ? 'interrupted: figures cover a part' : [],
+    summaries.some(({ partial }) => partial) ? 'interrupted: the results cover a part' : [],
   ].flat();
   const repeated = summaries.length > groups.length ? ` of ${counted(groups.length, 'set-up')}` : '';
   return `${parts.join('; ')}. ${counted(summaries.length, 'run')}${repeated}.`;
