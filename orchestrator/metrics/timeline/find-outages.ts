@@ -30,7 +30,10 @@ export type Traffic = {
 };
 
 export type Found = {
-  readonly outages: readonly Stall[];
+  /** Those that are long enough for an outage. */
+  readonly stalls: readonly Stall[];
+  /** Whether a stall is no longer than requests take at that time anyway. */
+  readonly isLatency: (stall: Stall) => boolean;
   readonly normalGapMs: number | null;
   /** The same, or an estimate where faults left no time to measure it. */
   readonly usualMs: number;
@@ -58,14 +61,14 @@ export function findOutages({ requests, commitsMs, window, roundMs, disturbed, s
   const normalGapMs = calm.findLast((ms) => ms <= limitMs) ?? null;
   const usualMs = Math.max(typicalMs, normalGapMs ?? 0);
   const long = merged(listOf(stalls.filter((stall) => exceeds(lengthOf(stall), usualMs))));
-  const outages = roundMs === null ? beyondLatency(long, requests, slowed) : long;
-  const { sentMs, tookMs } = latenciesOf(outages.length === 0 ? [] : requests);
+  const beyond = new Set(roundMs === null ? beyondLatency(long, requests, slowed) : long);
+  const { sentMs, tookMs } = latenciesOf(long.length === 0 ? [] : requests);
   const isLull = (stall: Stall, isLed: boolean) => {
     const first = countBelow(sentMs, stall.fromMs);
     const some = tookMs.subarray(first, Math.min(first + MOST_HUNG + 1, countBelow(sentMs, stall.toMs)));
     return (isLed && some.length <= MOST_HUNG) || (stall.ended && some.some((ms) => ms < lengthOf(stall) / 2));
   };
-  return { outages, normalGapMs, usualMs, isLull };
+  return { stalls: long, normalGapMs, usualMs, isLull, isLatency: (stall) => !beyond.has(stall) };
 }
 
 /** In order of their intended times. A request that did not succeed takes forever. */

@@ -77,14 +77,16 @@ export class TimelineBuilder {
     const members = membersOf(this.#plan);
     const { usualMs, normalGapMs } = found;
     const scene: Scene = { impairments: impairments.all, members, leaders, isStable, roundMs, usualMs, aftermathMs };
-    const outages = found.outages
+    const outages = found.stalls
       .filter(({ toMs }) => toMs > window.fromMs)
       .flatMap((stall): readonly TimelineOutage[] => {
         const { isExplained, ...blamed } = blame(stall, scene);
         const { fromMs, toMs, ended } = stall;
         // In a closed loop few requests are sent during any stall, since every client waits.
         const isLed = isStable && leaders.at(fromMs) !== null && this.#plan.load.ratePerSecond !== null;
-        return isExplained || !found.isLull(stall, isLed) ? [{ fromMs, toMs, ended, ...blamed }] : [];
+        return isExplained || !(found.isLatency(stall) || found.isLull(stall, isLed))
+          ? [{ fromMs, toMs, ended, ...blamed }]
+          : [];
       })
       .filter((outage, place, all) => !isEcho(outage, all[place - 1]));
     const intervals = this.faults.intervals.filter(({ fromMs }) => fromMs < window.toMs);
