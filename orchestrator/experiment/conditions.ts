@@ -90,7 +90,7 @@ export function profileWithRtt(
       ['network', 'rtt'],
       `${network.rtt.length} values are for ${nodesWith(network.rtt.length)} nodes, and there are ${count}` +
         (countOf(spares) > 0 ? ' with the spares' : ''),
-      `give one value or ${pairsOf(count)} (${PAIR_ORDER}), or change the number of nodes`,
+      `give one value or ${pairsOf(count)} (${PAIR_ORDER}), or run it with --nodes ${membersByRtt(network, spares)}`,
     );
   const given = { value: 'delay', basis: 'given', from: 'network.rtt' } as const;
   if (network.wan !== LAN)

@@ -8,7 +8,7 @@ import type { Plan, Runner } from '../../kinds.ts';
 import { memoryBytes, processesFor } from '../../runners/processes/workers.ts';
 import { copyRun } from '../../runners/sinks/open.ts';
 import type { Report } from '../shared/progress.ts';
-import { type Lane, threadLane } from './lanes.ts';
+import { type Lane, SimulationThread } from './lanes.ts';
 import { type PlanSetting, type Ran, runFolder, runPlan, warnOnce } from './run-plan.ts';
 
 export type ParallelSetting = PlanSetting & {
@@ -86,22 +86,24 @@ export async function simulateAll(
     );
   };
 
-  const others: ReturnType<typeof threadLane>[] = [];
+  const others: SimulationThread[] = [];
   const working = new Set<Promise<void>>();
-  const starting = setTimeout(() => {
+  const start = (): void => {
     for (let count = Math.min(threads - 1, queue.waiting); count > 0; count--) {
-      const thread = threadLane({ results, environment, plugins });
+      const thread = SimulationThread.take(plugins, setting);
       others.push(thread);
       void thread.ready.then(() => {
-        const done = work(thread.lane).then(thread.end);
+        if (!others.includes(thread)) return;
+        const done = work((plan, watch) => thread.run({ plan, results, environment }, watch));
         working.add(done);
         void done.then(() => working.delete(done));
       });
     }
-  }, aloneMs);
+  };
+  const starting = setTimeout(start, SimulationThread.hasIdle() ? 0 : aloneMs);
   const ticking = setInterval(() => {
     report(`${queue.ended} of ${plans.length} runs`, queue.share);
-    if (others.length > 0 && isMemoryShort()) void others.pop()?.end();
+    if (others.length > 0 && isMemoryShort()) others.pop()?.end();
   }, TICK_MS);
   try {
     do {
@@ -113,7 +115,7 @@ export async function simulateAll(
   } finally {
     clearTimeout(starting);
     clearInterval(ticking);
-    await Promise.all(others.map(({ end }) => end()));
+    for (const thread of others.splice(0)) thread.release();
   }
   if (queue.failedAt === Infinity) return;
   for (let index = queue.failedAt + 1; index < plans.length; index++) remove(index);

@@ -124,9 +124,10 @@ function orRemedy<T>(plan: () => T, planWithNetem: () => T, remedy: string | nul
   }
 }
 
-/** Shows how the flags were read, where all runs have the same conditions. */
+/** Shows how the flags were read, unless a sweep varies the conditions. Warnings name the exceptions. */
 function conditionsLine(plans: readonly Plan[]): readonly string[] {
-  const [only, ...others] = new Set(plans.map(({ network }) => network.conditions));
+  const complete = plans.filter(({ unapplied }) => unapplied === undefined);
+  const [only, ...others] = new Set(complete.map(({ network }) => network.conditions));
   return only === undefined || others.length > 0 ? [] : [`conditions: ${only}`];
 }
 

@@ -2,15 +2,14 @@
 
 import { parentPort, workerData } from 'node:worker_threads';
 import { LabError } from '../../errors.ts';
-import type { Plan } from '../../kinds.ts';
 import { NODE_BYTES } from '../../runners/bytes.ts';
 import { heapMemory } from '../../runners/heap.ts';
 import { loadPlugins } from '../../runners/plugins/with-sinks.ts';
 import { createSimulator } from '../../simulate.ts';
-import { PROGRESS, STOP, type ThreadAnswer, type ThreadData } from './lanes.ts';
+import { PROGRESS, STOP, type ThreadAnswer, type ThreadData, type ThreadJob } from './lanes.ts';
 import { runPlan } from './run-plan.ts';
 
-const { results, environment, plugins, shared } = workerData as ThreadData;
+const { plugins, shared } = workerData as ThreadData;
 const { registry } = await loadPlugins(plugins);
 const simulator = createSimulator(NODE_BYTES, () => Promise.resolve(), registry, heapMemory);
 const stop = {
@@ -29,7 +28,7 @@ function failed(error: unknown): ThreadAnswer {
   return { bug: error instanceof Error ? error : String(error) };
 }
 
-parentPort?.on('message', (plan: Plan) => {
+parentPort?.on('message', ({ plan, results, environment }: ThreadJob) => {
   void runPlan(plan, simulator, { results, environment, registry, sinks: [], stop }, (_, share) => {
     Atomics.store(shared, PROGRESS, Math.floor(1000 * share));
   })
