@@ -16,7 +16,7 @@ import type { Ran } from './run-plan.ts';
 const folder = mkdtempSync(join(tmpdir(), 'lab-parallel-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-// Its check fails in one experiment, and marks each run that began in another thread.
+// Its check marks each run that began in another thread, where it never ends in one experiment. In another it fails.
 const plugin = join(folder, 'plugin.mjs');
 writeFileSync(
   plugin,
@@ -24,6 +24,7 @@ writeFileSync(
 import { isMainThread } from 'node:worker_threads';
 export default { checks: [{ name: 'mine', summary: 'a check', claim: null, begin(plan) {
   if (!isMainThread) writeFileSync(${JSON.stringify(folder)} + '/began-' + plan.id, '');
+  if (plan.id === 'short-raft-2' && !isMainThread) for (;;);
   if (plan.id === 'fails-raft-2') throw new Error('broken');
   return { observe() {}, finish: () => ({ check: 'mine', claim: null, valid: true, because: 'fine' }) };
 } }] };`,
@@ -107,7 +108,7 @@ test('Ctrl-C ends the runs of all threads as partial ones', SLOW, async () => {
 });
 
 test('when memory is short a thread is ended, and its run is repeated', SLOW, async () => {
-  const { error, records } = await simulate('short', { threads: 2, measure: '5s', meanwhile: 'memory is short' });
+  const { error, records } = await simulate('short', { threads: 2, meanwhile: 'memory is short' });
   expect(error).toBeUndefined();
   expect(records.map(({ summary }) => [summary.plan.repetition, summary.partial])).toEqual(
     [1, 2, 3].map((repetition) => [repetition, false]),
