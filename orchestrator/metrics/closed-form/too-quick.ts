@@ -21,6 +21,7 @@ type Shortfall = {
 
 /** In the simulator, a median below this share of the optimum is flagged. */
 const WELL_BELOW = 0.9;
+const BUSIER = 'the machine was busier while the idle network was measured than during the run';
 /** How far the timers of a real machine can be off, for each way. */
 const PRECISION_MS = 1;
 /** Allows for rounding in sums of times. */
@@ -62,13 +63,15 @@ function reasonFor(plan: Plan, data: Shortfall): Reason | null {
   const [measured, optimum] = [shown(data.measuredMs), shown(data.optimumMs)];
   if (plan.shaper === 'sim') {
     const text =
-      `clients in ${data.region} commit in ${measured} ms, well below their optimum of ${optimum} ms, which therefore ` +
-      'does not describe this run: check whether retries send them to other nodes (load.retry)';
+      `clients in ${data.region} commit in ${measured} ms, well below their optimum of ${optimum} ms, which ` +
+      'therefore does not describe this run: check whether retries send them to other nodes (load.retry)';
     return data.ratio < WELL_BELOW ? { code: 'below-optimum', effect: 'warning', text, data } : null;
   }
-  const what = `commits were quicker than is possible (${data.region}: ${measured} ms measured, at least ${optimum} ms expected)`;
+  const what =
+    `commits were quicker than is possible (${data.region}: ${measured} ms measured, ` +
+    `at least ${optimum} ms expected)`;
   if (!isRealTime(plan)) return { code: 'below-optimum', effect: 'invalid', text: what, data };
-  const text = `${what}: the machine was busier while the idle network was measured than during the run; run it again alone`;
+  const text = `${what}: ${BUSIER}; run it again alone`;
   return { code: 'machine-busy', effect: 'invalid', text, data: { ...data, sign: what } };
 }
 

@@ -23,7 +23,8 @@ export function idleFaults(plan: Plan, spans: readonly Span[]): readonly Reason[
           : isTransfer
             ? 'nobody led, or the next leader led already or was down'
             : `none was ${JSON.stringify(selector)} then`;
-      const text = `${name} (fault ${index + 1}) struck no node at ${((atMs - plan.warmupMs) / 1_000).toFixed(1)} s: ${why}`;
+      const seconds = ((atMs - plan.warmupMs) / 1_000).toFixed(1);
+      const text = `${name} (fault ${index + 1}) struck no node at ${seconds} s: ${why}`;
       return [{ code: 'fault-missed', effect: 'invalid', text, data: { fault: name, index, atMs } }];
     });
 }

@@ -32,7 +32,7 @@ export type Row = {
   readonly base: Shown;
   readonly other: Shown;
   readonly change: number | null;
-  /** Of the change, also as shares; not corrected for the other rows. null: too few runs, or some have a 0 or a bound. */
+  /** Of the change, as shares; not corrected for the other rows. null: too few runs, or one has a 0 or a bound. */
   readonly interval: RatioInterval | null;
   readonly moved: Worse | null;
   readonly p: number | null;
