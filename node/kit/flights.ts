@@ -59,7 +59,8 @@ export class Flights<Key> {
     return this.open.delete(key);
   }
 
-  answered(key: Key, nowMs: number): void {
+  /** `isTimed` is false for news that may have been on its way before the message left. */
+  answered(key: Key, nowMs: number, isTimed = true): void {
     const flight = this.open.get(key);
     if (flight === undefined) return;
     const tookMs = nowMs - flight.sentMs;
@@ -70,7 +71,7 @@ export class Flights<Key> {
       earlier.isOvertaken = true;
     }
     this.settled(key, nowMs);
-    if (flight.copy !== 'first') return;
+    if (flight.copy !== 'first' || !isTimed) return;
     this.roundTrip.sample(tookMs);
     this.window.answered(flight.bytes, tookMs, flight.behindBytes);
   }

@@ -109,27 +109,6 @@ export const MORE_SURVIVORS: readonly Explained[] = [
     'equivalent: nobody answers within the turn',
   ),
   survivor(
-    'yasp/safe/machine.ts',
-    'this.consensus.heard = Math.max(this.consensus.heard, round);',
-    'this.consensus.heard = Math.max(this.consensus.heard, round); if (this.leader !== fro…',
-    'if (this.leader !== from) { this.leader = from; this.offerPending(); } this.consensus…',
-    'equivalent: collecting the commands for the new leader does not look at the round',
-  ),
-  survivor(
-    'yasp/safe/machine.ts',
-    'this.follower.tickTransfer();',
-    'this.follower.tickTransfer(); this.recovery.ask(this.leader);',
-    'this.recovery.ask(this.leader); this.follower.tickTransfer();',
-    'equivalent: two messages leave in another order',
-  ),
-  survivor(
-    'yasp/safe/machine.ts',
-    'this.leading.stop();',
-    "this.leading.stop(); for (const name of ['leader', 'tick']) this.env.clearTimer(name);",
-    "for (const name of ['leader', 'tick']) this.env.clearTimer(name); this.leading.stop();",
-    'equivalent: the two clear different timers',
-  ),
-  survivor(
     'stick/ack.ts',
     'open.votes.clear();',
     'open.votes.clear();',
@@ -229,13 +208,6 @@ export const MORE_SURVIVORS: readonly Explained[] = [
   ),
   survivor(
     'yasp/safe/machine.ts',
-    'if (isInstalled) this.unsent = [];',
-    'this.unsent = [];',
-    ';',
-    'equivalent: the installed state empties `pending`, and only pending commands are taken from `unsent`',
-  ),
-  survivor(
-    'yasp/safe/machine.ts',
     'this.stopped = true;',
     'this.stopped = true; this.leading.stop();',
     'this.leading.stop(); this.stopped = true;',
@@ -247,13 +219,6 @@ export const MORE_SURVIVORS: readonly Explained[] = [
     "if (this.isLeader) this.nominateSuccessor(); this.retirement.phase = 'RetiredCommitted';",
     "this.retirement.phase = 'RetiredCommitted'; if (this.isLeader) this.nominateSuccessor();",
     'equivalent: the choice of a successor does not look at the retirement',
-  ),
-  survivor(
-    'ccf/consensus.ts',
-    'if (last <= start) return last;',
-    'last <= start',
-    'last < start',
-    'equivalent: a slice has at least one entry, so a batch of one ends at the same index',
   ),
   survivor(
     'ccf/consensus.ts',
@@ -353,13 +318,6 @@ export const MORE_SURVIVORS: readonly Explained[] = [
     'slot <= index',
     'slot < index',
     'equivalent: the last committed entry is a signature, which retires nobody',
-  ),
-  survivor(
-    'ccf/consensus.ts',
-    'if (last <= start) return last;',
-    'if (last <= start) return last;',
-    ';',
-    'equivalent: it only saves measuring entries where there is one at most',
   ),
   survivor(
     'ccf/machine.ts',

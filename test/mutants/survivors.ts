@@ -202,13 +202,6 @@ export const SURVIVORS: readonly Explained[] = [
   ),
   survivor(
     'yasp/safe/consensus-handler.ts',
-    'const fresh = values.filter(({ slot }) => slot === next + 1 && ++next > 0);',
-    '++next > 0',
-    '++next >= 0',
-    'equivalent: it counts up from 0 or more, so the result is at least 1',
-  ),
-  survivor(
-    'yasp/safe/consensus-handler.ts',
     'if (value === undefined) return;',
     'if (value === undefined) return;',
     ';',
@@ -235,36 +228,6 @@ export const SURVIVORS: readonly Explained[] = [
     'this.others.length > 0',
     'this.others.length >= 0',
     'equivalent: a message to no receivers is not sent',
-  ),
-  survivor(
-    'yasp/safe/leader-handler.ts',
-    'const overdue = [...this.flights.values()].filter(({ sentMs }) => sentMs <= overdueMs);',
-    'sentMs <= overdueMs',
-    'sentMs < overdueMs',
-    'harmless: when the time limit is reached exactly, it sends again one period later',
-  ),
-  survivor(
-    'yasp/safe/machine.ts',
-    'if (this.unsent.length === 0) return;',
-    'if (this.unsent.length === 0) return;',
-    ';',
-    'equivalent: an empty list offers nothing and sends no page',
-  ),
-  survivor(
-    'yasp/safe/machine.ts',
-    'if (pending.size - this.unsent.length >= most) return [];',
-    'if (pending.size - this.unsent.length >= most) return [];',
-    ';',
-    'equivalent: the leader never has more than `most`, and takes nothing when it has that many; the line only saves ' +
-      'a look through everything that waits',
-  ),
-  survivor(
-    'yasp/safe/machine.ts',
-    'if (pending.size - this.unsent.length >= most) return [];',
-    'pending.size - this.unsent.length >= most',
-    'pending.size - this.unsent.length > most',
-    'equivalent: the leader never has more than `most`, and takes nothing when it has that many; the line only saves ' +
-      'a look through everything that waits',
   ),
   survivor(
     'stick/ack.ts',

@@ -74,8 +74,8 @@ export const YASP_PLANTS: readonly Plant[] = [
     beyondHunts:
       'needs a follower that has a value of a lower round in a slot where another one was committed, and that ' +
       'missed the later proposal',
-    from: 'this.accepted.get(this.committed + 1)?.round === round) this.advance();',
-    to: 'this.accepted.has(this.committed + 1)) this.advance();',
+    from: 'slot <= (this.announced.get(value.round) ?? 0);',
+    to: 'slot <= Math.max(0, ...this.announced.values());',
   },
   {
     error: 'a leader imposes before it has fetched committed values',

@@ -11,6 +11,8 @@ export type Quorums = { readonly targetsOf: (rank: number) => readonly NodeId[];
 const CHANGE_ROUND_TRIPS = 1.5;
 /** Quorum round trips of load in an automatic interval and window. Less than half of the capacity is then in use. */
 const AUTO_ROUND_TRIPS = 6;
+/** The original's interval and a window of 64 carry this many commands per quorum round trip, if nothing is lost. */
+const FEW_IN_FLIGHT = 20;
 /** Beyond this share of the capacity, random arrivals build long queues. */
 const MAX_UTILIZATION = 0.8;
 /** The literal variant is warned about its growing history if that stops it sooner than this. */
@@ -35,11 +37,11 @@ function commitMs(facts: Facts, quorums: Quorums): number {
   return mean(quorumRoundTripsMs(facts, quorums)) + 2 * facts.fsyncMs;
 }
 
-/** The slots that a round and its window need for the planned load; 0 if none is planned. */
+/** The slots that a round and its window need for the planned load; 0 if that is small, or none is planned. */
 export function slotsForLoad(facts: Facts, quorums: Quorums): number {
   const { ratePerSecond = null, connections = null } = facts.load ?? {};
   const inFlight = ratePerSecond === null ? (connections ?? 0) : (ratePerSecond * commitMs(facts, quorums)) / 1000;
-  return Math.ceil(AUTO_ROUND_TRIPS * inFlight);
+  return inFlight <= FEW_IN_FLIGHT && (facts.loss ?? 0) === 0 ? 0 : Math.ceil(AUTO_ROUND_TRIPS * inFlight);
 }
 
 /** Warns if `interval` or `window` of the safe variant is too small for the planned rate. */

@@ -108,6 +108,12 @@ const gather = (round: number, more: Json = {}): Json => ({
   ...(more as object),
 });
 const told = (round: number, committed: number, ends = false): Json => ({ type: 'commit', round, committed, ends });
+const proposed = (slot: number): Json => ({
+  type: 'propose',
+  round: 0,
+  committed: 0,
+  values: [{ slot, epoch: 0, command: command(slot) }],
+});
 
 /** n1 as the leader of round 0. */
 function leader(options: Partial<Options> = {}) {
@@ -150,10 +156,11 @@ describe('the safe variant', () => {
   });
 
   test('a new leader asks again for commits that it lacks', () => {
-    const { machine, types } = safe();
+    const { bench, machine, types } = safe();
     types();
     machine.message('n2', gather(0, { committed: 2 }));
     expect(types()).toEqual(['n2 fetch']);
+    bench.nowMs = 50;
     machine.timer('tick');
     expect(types()).toEqual(['n2 commit', 'n3 commit', 'n2 fetch']);
   });
@@ -161,19 +168,19 @@ describe('the safe variant', () => {
   test('a follower learns from fetched values that their sender has more', () => {
     const { machine, turn } = safe({}, ['n1', 'n2', 'n3'], 'n2');
     const values = [{ slot: 1, epoch: 0, command: null }];
-    machine.message('n3', { type: 'fetched', round: 0, committed: 2, upTo: 1, values });
-    expect(turn()).toEqual(['n3 {"type":"fetch","from":2,"most":128}']);
+    machine.message('n3', { type: 'fetched', round: 0, committed: 2, values });
+    expect(turn()).toEqual(['n3 {"type":"fetch","from":2,"most":1}']);
   });
 
-  test('a follower gives a silent transfer up after 20 ticks, and asks for values two ticks later', () => {
+  test('a follower gives a silent transfer up, and then asks for values', () => {
     const { machine, types } = safe({}, ['n1', 'n2', 'n3'], 'n2');
     machine.message('n3', { type: 'state', round: 0, committed: 5, id: 'n3.5.1', slot: 5, part: 0, text: '{' });
     types();
-    const sent = Array.from({ length: 23 }, () => {
+    const sent = Array.from({ length: 40 }, () => {
       machine.timer('tick');
-      return types().join();
+      return types();
     });
-    expect(sent.slice(19)).toEqual(['n3 fetchState', '', '', 'n3 fetch']);
+    expect(sent.flat().slice(-2)).toEqual(['n3 fetchState', 'n3 fetch']);
   });
 
   test('a restarted node commits what it had accepted before a record, not what that record brings', () => {
@@ -205,13 +212,13 @@ describe('the safe variant', () => {
   });
 
   test('fills as many slots in its round as interval and window allow, and any number with interval 0', () => {
-    const proposed = (options: Partial<Options>) => {
+    const inFlight = (options: Partial<Options>) => {
       const { machine } = leader(options);
       machine.commands(commands(3));
       machine.turn();
       return machine.leading.flights.size;
     };
-    expect([proposed({ interval: 2 }), proposed({ window: 1 }), proposed({ interval: 0 })]).toEqual([2, 1, 3]);
+    expect([inFlight({ interval: 2 }), inFlight({ window: 1 }), inFlight({ interval: 0 })]).toEqual([2, 1, 3]);
     const { bench, machine, turn } = safe({ interval: 0 }, ['n1']);
     machine.commands(commands(3));
     turn();
@@ -229,7 +236,7 @@ describe('the safe variant', () => {
     leads.machine.commands([command(1)]);
     leads.turn();
     leads.machine.commands([command(1)]);
-    expect(leads.machine.unsent).toEqual([]);
+    expect(leads.machine.forwarder.unsent).toEqual([]);
   });
 
   test('ignores messages of its own earlier life, and a nack without a larger round', () => {
@@ -245,43 +252,58 @@ describe('the safe variant', () => {
     expect(leads.machine.round).toBe(7);
   });
 
-  test('forwards uncommitted commands again after three ticks, then ever more rarely', () => {
-    const { machine, types } = safe({}, ['n1', 'n2', 'n3'], 'n2');
+  test('forwards a command again until it is proposed, ever more rarely', () => {
+    const { bench, machine, types } = safe({}, ['n1', 'n2', 'n3'], 'n2');
     machine.message('n1', told(0, 0));
     machine.commands([command(1)]);
-    expect(types()).toEqual(['n1 forward']);
-    const again: number[] = [];
-    for (let tick = 1; tick <= 70; tick++) {
-      machine.timer('tick');
-      if (types().includes('n1 forward')) again.push(tick);
-    }
-    expect(again).toEqual([3, 9, 21, 45, 69]);
+    const forwardsUntil = (endMs: number) => {
+      const timesMs: number[] = [];
+      for (; bench.nowMs < endMs; bench.nowMs += 10) if (types().includes('n1 forward')) timesMs.push(bench.nowMs);
+      return timesMs;
+    };
+    expect(forwardsUntil(600)).toEqual([0, 50, 150, 350, 550]);
+    machine.message('n1', proposed(1));
+    expect(forwardsUntil(2_000)).toEqual([]);
   });
 
-  test('does not wait longer just because there was no leader', () => {
-    const { machine, types } = safe({}, ['n1', 'n2', 'n3'], 'n2');
-    machine.commands([command(1)]);
-    for (let tick = 1; tick <= 12; tick++) machine.timer('tick');
-    machine.message('n1', told(0, 0));
-    expect(types()).toEqual(['n1 forward']);
-    const again = [1, 2, 3].map(() => {
-      machine.timer('tick');
-      return types();
-    });
-    expect(again).toEqual([[], [], ['n1 forward']]);
+  test('asks for a lost proposal as soon as the next one arrives, and the leader answers before the commit', () => {
+    const follower = safe({}, ['n1', 'n2', 'n3'], 'n2');
+    for (const slot of [1, 3]) follower.machine.message('n1', proposed(slot));
+    expect(follower.turn()).toContain('n1 {"type":"fetch","from":2,"most":1}');
+    const { machine, turn } = leader();
+    machine.commands(commands(3));
+    turn();
+    machine.message('n2', { type: 'fetch', from: 2, most: 1 });
+    expect(turn()).toEqual([expect.stringMatching(/^n2 {"type":"propose".*"values":\[{"slot":2,[^[]*"again":true}$/)]);
   });
 
-  test('forwards a command sooner if its client repeats it', () => {
-    const { machine, types } = safe({}, ['n1', 'n2', 'n3'], 'n2');
-    machine.message('n1', told(0, 0));
+  test('repeats the end of its round to the next leader until that is heard', () => {
+    const { machine, types } = leader({ interval: 1 });
     machine.commands([command(1)]);
     types();
-    for (let tick = 1; tick <= 3; tick++) machine.timer('tick');
-    expect(types()).toEqual(['n1 forward']);
-    machine.commands([command(1)]);
-    expect(types()).toEqual([]);
-    for (let tick = 1; tick <= 3; tick++) machine.timer('tick');
-    expect(types()).toEqual(['n1 forward']);
+    machine.message('n2', { type: 'ack', round: 0, slots: [1] });
+    types();
+    machine.timer('tick');
+    expect(types()).toEqual(['n2 commit']);
+    machine.message('n2', { type: 'read', round: 1, from: 2 });
+    machine.timer('tick');
+    expect(types()).toEqual(['n2 gather']);
+  });
+
+  test('passes its turn when it is more than a round behind', () => {
+    const afterEnd = (committed: number) => {
+      const { machine } = safe({}, ['n1', 'n2', 'n3'], 'n2');
+      machine.message('n1', told(0, committed, true));
+      return machine.round;
+    };
+    const afterGather = (committed: number) => {
+      const { machine, turn } = safe();
+      turn();
+      machine.message('n2', gather(0, { committed }));
+      turn();
+      return machine.round;
+    };
+    expect([afterEnd(100), afterEnd(101), afterGather(100), afterGather(101)]).toEqual([1, 2, 0, 1]);
   });
 
   test('forwards no more commands than a round has slots, and all of them again to a new leader', () => {
@@ -311,7 +333,7 @@ describe('the safe variant', () => {
     stable.machine.message('n1', told(0, 0));
     stable.machine.commands(commands(2_050));
     stable.turn();
-    expect(stable.machine.unsent.map(({ id }) => id)).toEqual(['c2049:1', 'c2050:1']);
+    expect(stable.machine.forwarder.unsent.map(({ id }) => id)).toEqual(['c2049:1', 'c2050:1']);
   });
 
   test('asks again for missing pages, and ignores pages after a gap and those that do not advance', () => {
@@ -359,7 +381,7 @@ describe('the safe variant', () => {
     expect(bench.committed).toEqual(['c1:1']);
   });
 
-  test('a follower fetches missing values while it makes progress, and sends no empty answers', () => {
+  test('a follower asks for each missing value once, and sends no empty answers', () => {
     expect(FollowerHandler).toBeDefined();
     const { machine, turn, types } = safe({ bcpeers: 'quorum' }, ['n1', 'n2', 'n3'], 'n2');
     machine.message('n1', told(0, 0));
@@ -371,18 +393,13 @@ describe('the safe variant', () => {
       type: 'fetched',
       round: 0,
       committed: 2,
-      upTo: slot,
       values: [{ slot, epoch: 0, command: command(slot) as unknown as Json }],
     });
     machine.message('n1', fetched(1));
-    expect(turn()).toEqual(['n1 {"type":"fetch","from":2,"most":128}']);
-    machine.message('n1', fetched(1));
-    expect(types()).toEqual([]);
-    machine.follower.hears('n3', 1);
-    expect(machine.follower.ahead).toEqual({ from: 'n1', to: 2 });
+    expect(turn()).toEqual([]);
     machine.message('n1', fetched(2));
     machine.timer('tick');
-    expect([machine.follower.ahead, types()]).toEqual([null, []]);
+    expect([machine.consensus.committed, types()]).toEqual([2, []]);
   });
 
   test('a new leader drops fetched values that wait, because they may come from a later round', () => {
@@ -391,12 +408,11 @@ describe('the safe variant', () => {
       type: 'fetched',
       round: 9,
       committed: 2,
-      upTo: 2,
       values: [{ slot: 2, epoch: 9, command: command(2) as unknown as Json }],
     });
-    expect(machine.consensus.earlyFetched).toHaveLength(1);
+    expect(machine.consensus.early.size).toBe(1);
     machine.timer('leader');
-    expect([machine.status().role, machine.consensus.earlyFetched]).toEqual(['candidate', []]);
+    expect([machine.status().role, machine.consensus.early.size]).toEqual(['candidate', 0]);
   });
 });
 

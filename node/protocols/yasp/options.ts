@@ -100,7 +100,8 @@ function resolveSlots(options: Options, facts: Facts, problems: Problems): Optio
 }
 
 function resolveTimeout(options: Options, facts: Facts, problems: Problems): number {
-  const roundTrip = largestRoundTripMs(facts) + facts.fsyncMs;
+  const transmissionMs = Math.round((1000 * (facts.load?.commandBytes ?? 0)) / (facts.bytesPerSecond ?? Infinity));
+  const roundTrip = largestRoundTripMs(facts) + facts.fsyncMs + transmissionMs;
   const automatic =
     options.variant === 'literal' ? LITERAL_TIMEOUT_MS : Math.max(MIN_TIMEOUT_MS, Math.ceil(ROUND_TRIPS * roundTrip));
   const sharedMs = options.timeoutMs === 'auto' ? (facts.failureDetectionMs ?? null) : null;

@@ -130,22 +130,30 @@ test('proposals too far ahead are dropped, and committed slots only acknowledged
 test('fetched values are learned from the next slot on, and others are not written', () => {
   const { subject, committed, persisted } = consensus();
   const fetched = (...slots: readonly number[]) =>
-    subject.learn({ type: 'fetched', round: 1, committed: 9, upTo: 9, values: slots.map(valueAt) });
+    subject.learn({ type: 'fetched', round: 1, committed: 9, values: slots.map(valueAt) });
   expect([fetched(), fetched(1, 2, 4), fetched(2)]).toEqual([false, true, false]);
   expect([committed, persisted.length]).toEqual([[1, 2], 1]);
 });
 
-test('fetched values that overtook others wait for them, in at most 32 messages', () => {
+test('fetched values that overtook others wait for them', () => {
   const { subject, committed } = consensus();
-  const fetched = (slot: number) =>
-    subject.learn({ type: 'fetched', round: 1, committed: 99, upTo: 99, values: [valueAt(slot)] });
-  expect([fetched(3), fetched(2), fetched(3), fetched(5)]).toEqual([false, false, false, false]);
-  expect([committed, fetched(1), committed, subject.earlyFetched.length]).toEqual([[1, 2, 3], true, [1, 2, 3], 1]);
-  for (let slot = 40; slot > 4; slot--) fetched(slot);
-  expect([committed.length, subject.earlyFetched.length]).toEqual([3, 32]);
+  for (const slot of [3, 2, 3, 5]) subject.learn({ type: 'fetched', round: 1, committed: 99, values: [valueAt(slot)] });
+  expect(committed).toEqual([]);
+  subject.learn({ type: 'fetched', round: 1, committed: 99, values: [valueAt(1)] });
+  expect([committed, [...subject.early.keys()]]).toEqual([[1, 2, 3], [5]]);
 });
 
-test('a gather has at most 1,024 values and names the next page, and a history has at most 32 messages', () => {
+test('what was accepted behind a gap commits once the gap is filled, as far as its own round was announced', () => {
+  const { subject, committed } = consensus();
+  subject.accept(0, [valueAt(2), valueAt(4)]);
+  subject.commit(0, 2);
+  subject.accept(1, [valueAt(3)]);
+  subject.commit(1, 4);
+  subject.learn({ type: 'fetched', round: 1, committed: 4, values: [valueAt(1)] });
+  expect([committed, subject.isDecided(4)]).toEqual([[1, 2, 3], false]);
+});
+
+test('a gather has at most 1,024 values and names the next page, and a history is divided into messages', () => {
   const gathered = (count: number) => {
     const { subject } = consensus();
     subject.accept(
@@ -172,13 +180,6 @@ test('a gather has at most 1,024 values and names the next page, and a history h
     [1, 2, 3, 4, 5, 6, 7, 8],
     [],
   ]);
-  const most = consensus(null, 600).subject;
-  most.accept(
-    0,
-    Array.from({ length: 50 }, (_, index) => valueAt(index + 1)),
-  );
-  most.commit(0, 50);
-  expect(most.history(1, 50)).toHaveLength(32);
 });
 
 test('a compaction forgets the values of the one before it, and not those that an offered state needs', () => {
@@ -225,7 +226,7 @@ test('the log has lines for data that leaders make, and none for commands of cli
     const { subject, traced } = consensus(dataSize);
     subject.accept(0, [valueAt(1)]);
     subject.commit(0, 1);
-    subject.learn({ type: 'fetched', round: 1, committed: 2, upTo: 2, values: [valueAt(2)] });
+    subject.learn({ type: 'fetched', round: 1, committed: 2, values: [valueAt(2)] });
     const { env, traced: literally } = environment(dataSize);
     const literal = new LiteralConsensus(env);
     literal.propose(1, command(1));

@@ -15,13 +15,11 @@ import type { Accepted, Entry, Fetched, Gather, Installed, Message, Value } from
  * Proposals this far beyond the last known slot are dropped, because the node must catch up first. Bounds all loops.
  */
 const HORIZON = 65_536;
+/** The most values that stay in memory for a node that is catching up. */
+const MAX_KEPT = 262_144;
 const PAGE = 1024;
-/** The most messages in answer to one fetch. */
-const MAX_MESSAGES = 32;
 /** Stands for the round of a fetched value. Such a value is committed, so no gather reports its round. */
 const FETCHED = -1;
-
-const firstSlot = ({ values }: Fetched) => values[0]?.slot ?? 0;
 
 export class ConsensusHandler {
   readonly env: Env<Message, Entry, Options>;
@@ -44,13 +42,12 @@ export class ConsensusHandler {
   committed = 0;
   /** The slot of each command. */
   index = new CommandIndex();
-  /** Fetched messages that overtook others, so that their first slot does not follow yet. */
-  earlyFetched: Fetched[] = [];
-  /**
-   * Uncommitted commands of this node's clients. `since` is the tick in which a command was sent to the current leader,
-   * and `retryTicks` the number of ticks after which it is sent again.
-   */
-  pending = new Map<CommandId, { readonly command: Command; since: number | null; retryTicks: number }>();
+  /** Fetched values that wait for earlier slots, each with the round that came with it. */
+  early = new Map<number, Accepted>();
+  /** How far the leader of each round has committed, where that is further than this node. */
+  announced = new Map<number, number>();
+  /** Uncommitted commands of this node's clients. */
+  pending = new Map<CommandId, Command>();
 
   constructor(env: Env<Message, Entry, Options>) {
     this.env = env;
@@ -129,27 +126,48 @@ export class ConsensusHandler {
 
   /** Called when the leader of a round announces how far it has committed. */
   commit(round: number, committed: number): void {
-    while (this.committed < committed && this.accepted.get(this.committed + 1)?.round === round) this.advance();
+    if (committed > (this.announced.get(round) ?? this.committed)) this.announced.set(round, committed);
+    this.commitDecided();
   }
 
-  /** Learns fetched values. A message that overtook others waits for them. Returns whether this committed anything. */
-  learn(fetched: Fetched): boolean {
-    const before = this.committed;
-    const waiting = [...this.earlyFetched, fetched].sort((a, b) => firstSlot(a) - firstSlot(b));
-    this.earlyFetched = [];
-    for (const message of waiting) {
-      this.take(message);
-      if (firstSlot(message) > this.committed && this.earlyFetched.length < MAX_MESSAGES)
-        this.earlyFetched.push(message);
+  /** Learns fetched values. Returns whether any of them was new. */
+  learn({ round, values }: Fetched): boolean {
+    const fresh = values.filter(({ slot }) => !this.isDecided(slot) && slot <= this.lastSlot + HORIZON);
+    for (const value of fresh) this.early.set(value.slot, { ...valueOf(value), round });
+    this.commitDecided();
+    return fresh.length > 0;
+  }
+
+  isAnnounced(slot: number): boolean {
+    const value = this.accepted.get(slot);
+    return value !== undefined && slot <= (this.announced.get(value.round) ?? 0);
+  }
+
+  /** Whether this node has the decided value of the slot, even if it cannot commit it yet. */
+  isDecided(slot: number): boolean {
+    return slot <= this.committed || this.early.has(slot) || this.isAnnounced(slot);
+  }
+
+  /** A leader that proposes commits only by its own quorum. */
+  forgetDecided(): void {
+    this.early.clear();
+    this.announced.clear();
+  }
+
+  commitDecided(): void {
+    while (this.isDecided(this.committed + 1)) {
+      if (this.isAnnounced(this.committed + 1)) this.advance();
+      else this.takeEarly();
     }
-    return this.committed > before;
+    for (const [round, committed] of this.announced) if (committed <= this.committed) this.announced.delete(round);
   }
 
-  take({ round, values }: Fetched): void {
-    let next = this.committed;
-    const fresh = values.filter(({ slot }) => slot === next + 1 && ++next > 0);
-    if (fresh.length === 0) return;
-    this.heard = Math.max(this.heard, round);
+  takeEarly(): void {
+    const fresh: Value[] = [];
+    for (let value; (value = this.early.get(this.committed + fresh.length + 1)) !== undefined;) {
+      this.heard = Math.max(this.heard, value.round);
+      fresh.push(valueOf(value));
+    }
     this.env.persist({ type: 'learned', round: this.heard, committed: this.committed, values: fresh });
     for (const value of fresh) {
       this.store(FETCHED, value);
@@ -163,6 +181,7 @@ export class ConsensusHandler {
     if (value === undefined) return;
     const { slot, epoch, command } = value;
     this.committed = slot;
+    this.early.delete(slot);
     if (command !== null) this.pending.delete(command.id);
     this.env.commit(command, { epoch, slot });
     if (this.env.options.dataSize !== null) traceInstance(this.env, 'commit', command, slot);
@@ -184,12 +203,14 @@ export class ConsensusHandler {
     this.lastSlot = Math.max(this.lastSlot, at.slot);
     this.checkpointAt = at.slot;
     this.forget(at.slot);
+    for (const slot of this.early.keys()) if (slot <= at.slot) this.early.delete(slot);
   }
 
-  /** Replaces the log by a state. Values are forgotten one checkpoint later, and not from `kept` on. */
+  /** Replaces the log by a state. Values are forgotten one checkpoint later, and those after `kept` stay longer. */
   shorten(kept: number): void {
     const installed = this.installed();
-    if (installed.at.slot > this.checkpointAt) this.forget(Math.min(this.checkpointAt, kept));
+    if (installed.at.slot > this.checkpointAt)
+      this.forget(Math.min(this.checkpointAt, Math.max(kept, this.committed - MAX_KEPT)));
     this.checkpointAt = installed.at.slot;
     this.env.compact?.(this.shortLog(installed));
   }
@@ -240,6 +261,6 @@ export class ConsensusHandler {
       const value = this.accepted.get(slot);
       if (value !== undefined) values.push(valueOf(value));
     }
-    return [...pagesOf(values, this.env.maxMessageBytes, MAX_MESSAGES)];
+    return [...pagesOf(values, this.env.maxMessageBytes)];
   }
 }

@@ -2,11 +2,11 @@
 // answers are sent after the consensus handler has persisted what they say, so they leave when that is durable.
 
 import type { Env, NodeId } from '../../../contract.ts';
-import { CatchingUp } from '../../../kit/catching-up.ts';
 import { pagesOf } from '../../../kit/pages.ts';
 import { type Offer, type StatePart, StateTransfer } from '../../../kit/state-transfer.ts';
-import type { Options } from '../options.ts';
+import { intervalOf, type Options, windowOf } from '../options.ts';
 import type { ConsensusHandler } from './consensus-handler.ts';
+import { Fetcher, MAX_FETCH } from './fetcher.ts';
 import type {
   Commit,
   Entry,
@@ -20,28 +20,23 @@ import type {
   StateMessage,
 } from './messages.ts';
 
-/** The most values in one fetch. */
-const MAX_FETCH = 8_192;
-/** An answer has many messages. Asking for it twice would fill a slow link, and delay the answer further. */
-const MAX_PATIENCE = 4;
+/** For how many ticks after a fetch the values that follow it are kept. */
+const KEPT_TICKS = 20;
 
 export class FollowerHandler {
   readonly env: Env<Message, Entry, Options>;
   readonly consensus: ConsensusHandler;
   /** The slots to acknowledge at the end of this turn. */
   acks: { readonly to: NodeId; readonly round: number; readonly slots: number[] } | null = null;
-  /** The node that last reported a higher commit index. */
-  ahead: { readonly from: NodeId; readonly to: number } | null = null;
-  /** The highest commit index known at the last tick. Later commits are usually on their way here already. */
-  goal = 0;
-  /** The first slot of the last fetch. */
-  asked = 0;
-  pace = new CatchingUp(MAX_FETCH, MAX_PATIENCE);
+  /** The first slot that another node has fetched in each of the last ticks; null if none has. */
+  served: (number | null)[] = [];
+  readonly fetcher: Fetcher;
   readonly transfer: StateTransfer;
 
   constructor(env: Env<Message, Entry, Options>, consensus: ConsensusHandler) {
     this.env = env;
     this.consensus = consensus;
+    this.fetcher = new Fetcher(env, consensus);
     this.transfer = new StateTransfer(env);
   }
 
@@ -51,30 +46,21 @@ export class FollowerHandler {
     this.env.send(leader, this.consensus.gather(round, from));
   }
 
-  onPropose(leader: NodeId, { round, committed, values }: Propose): void {
+  onPropose(leader: NodeId, { round, committed, values, again = false }: Propose): void {
     const slots = this.consensus.accept(round, values);
     if (this.acks?.round !== round) {
       this.flush();
       this.acks = { to: leader, round, slots: [] };
     }
     if (this.consensus.recovery === null) this.acks.slots.push(...slots);
-    this.committedBy(leader, round, committed);
+    this.fetcher.arrived(values, again);
+    this.consensus.commit(round, committed);
+    this.fetcher.hears(leader, committed, slots.at(-1));
   }
 
   onCommit(leader: NodeId, { round, committed }: Commit): void {
-    this.committedBy(leader, round, committed);
-  }
-
-  committedBy(leader: NodeId, round: number, committed: number): void {
     this.consensus.commit(round, committed);
-    this.hears(leader, committed);
-    // A follower outside the leader's quorum receives no proposals, so it has to fetch the values.
-    const isBehind = this.env.options.bcpeers === 'quorum' && committed > this.consensus.committed;
-    if (isBehind && leader !== this.env.self && this.asked <= this.consensus.committed) this.ask(leader);
-  }
-
-  hears(from: NodeId, committed: number): void {
-    if (committed > this.consensus.committed && from !== this.env.self) this.ahead = { from, to: committed };
+    this.fetcher.hears(leader, committed);
   }
 
   /** Acknowledges what was accepted in this turn. */
@@ -86,35 +72,39 @@ export class FollowerHandler {
       this.env.send(acks.to, { type: 'ack', round: acks.round, slots });
   }
 
-  ask(from: NodeId): void {
-    this.asked = this.consensus.committed + 1;
-    this.env.send(from, { type: 'fetch', from: this.asked, most: this.pace.most });
-  }
-
   onFetch(from: NodeId, { from: first, most }: Fetch): void {
     const { committed, round, forgottenTo } = this.consensus;
     if (first <= forgottenTo) {
       this.sendParts(from, [this.transfer.offer(first, () => this.present())]);
       return;
     }
-    const pages = this.consensus.history(first, Math.min(most, MAX_FETCH));
-    const upTo = pages.at(-1)?.at(-1)?.slot ?? 0;
-    for (const values of pages) this.env.send(from, { type: 'fetched', round, committed, upTo, values });
+    this.served[0] = Math.min(first, this.served[0] ?? Infinity);
+    for (const values of this.consensus.history(first, Math.min(most, MAX_FETCH)))
+      this.env.send(from, { type: 'fetched', round, committed, values });
   }
 
-  /** Whether the whole answer has arrived. The next one may then have twice as many values. */
-  isWhole({ upTo }: Fetched): boolean {
-    if (this.consensus.committed < upTo) return false;
-    this.pace.answered();
-    return true;
+  /** Other nodes are catching up from the slot after this one. */
+  get keptAfter(): number {
+    return Math.min(this.transfer.offeredSlot ?? Infinity, ...this.served.map((first) => (first ?? Infinity) - 1));
   }
 
-  /** Asks for more only after progress, so that duplicated answers do not multiply. */
-  onFetched(from: NodeId, fetched: Fetched): void {
-    const learned = this.consensus.learn(fetched);
-    this.hears(from, fetched.committed);
-    if (learned && this.isWhole(fetched) && this.ahead !== null && this.ahead.to > this.consensus.committed)
-      this.ask(this.ahead.from);
+  /** Whether catching up to this commit index takes so long that this node should not lead. */
+  isFarBehind(committed: number): boolean {
+    const { options } = this.env;
+    return committed - this.consensus.committed > Math.max(intervalOf(options), windowOf(options));
+  }
+
+  /** Returns whether any value was new. */
+  onFetched(from: NodeId, fetched: Fetched): boolean {
+    this.fetcher.arrived(fetched.values, true);
+    const isNew = this.consensus.learn(fetched);
+    this.fetcher.hears(from, fetched.committed);
+    return isNew;
+  }
+
+  /** Called at the end of each turn in which fetched values are of use. */
+  fetch(): void {
+    if (this.transfer.arriving === null) this.fetcher.step();
   }
 
   present(): Offer {
@@ -136,26 +126,23 @@ export class FollowerHandler {
 
   /** Returns whether the state is whole now, and installed. */
   onState(from: NodeId, message: StateMessage): boolean {
-    this.hears(from, message.committed);
+    this.fetcher.hears(from, message.committed);
     const { fetch, state } = this.transfer.receive(from, message, this.consensus.committed);
     if (fetch !== null) this.env.send(from, { type: 'fetchState', ...fetch });
     if (state === null) return false;
     const installed = state as unknown as Installed;
     this.consensus.install(installed);
     this.env.checkpoint(this.consensus.shortLog(installed));
+    this.consensus.commitDecided();
+    // The sender keeps the values that follow its state.
+    this.fetcher.reset();
+    this.fetcher.hears(from, message.committed);
     return true;
   }
 
-  tickTransfer(): void {
-    const again = this.transfer.tick(this.ahead?.from ?? null);
+  tick(leader: NodeId | null): void {
+    this.served = this.served.some((first) => first !== null) ? [null, ...this.served].slice(0, KEPT_TICKS) : [];
+    const again = this.transfer.tick(leader ?? this.fetcher.source?.id ?? null);
     if (again !== null) this.env.send(again.to, { type: 'fetchState', ...again.fetch });
-  }
-
-  tick(): void {
-    const { committed } = this.consensus;
-    if (this.transfer.arriving !== null) return;
-    if (this.ahead !== null && this.ahead.to <= committed) this.ahead = null;
-    if (this.pace.isDue(committed, committed < this.goal) && this.ahead !== null) this.ask(this.ahead.from);
-    this.goal = this.ahead?.to ?? 0;
   }
 }

@@ -11,6 +11,7 @@
 // acceptance is durable. `commit` may leave early too, because a decision never changes.
 
 import type { Command, CommandId, Env, NodeId } from '../../../contract.ts';
+import type { Flights } from '../../../kit/flights.ts';
 import { reportLimit } from '../../../kit/limits.ts';
 import { pagesOf } from '../../../kit/pages.ts';
 import { Votes } from '../../../kit/quorum.ts';
@@ -19,10 +20,11 @@ import { intervalOf, type Options, quorumBelow, quorumOf, timeoutOf, windowOf } 
 import type { ConsensusHandler } from './consensus-handler.ts';
 import type { FollowerHandler } from './follower-handler.ts';
 import { valueOf } from './messages.ts';
-import type { Accepted, Ack, Commit, Entry, Fetched, Gather, Message, Value } from './messages.ts';
+import type { Accepted, Ack, Commit, Entry, Fetch, Gather, Message, Value } from './messages.ts';
 import { Returns } from './recovery.ts';
+import { newFlights } from './timing.ts';
 
-type Flight = { readonly value: Value; readonly votes: Votes; chosen: boolean; sentMs: number };
+type Flight = { readonly value: Value; readonly votes: Votes; chosen: boolean };
 
 /** The queue holds this many commands, or a window if that is larger. */
 const MAX_QUEUED = 8192;
@@ -32,7 +34,7 @@ export class LeaderHandler {
   readonly consensus: ConsensusHandler;
   readonly follower: FollowerHandler;
   readonly quorum: number;
-  /** The nodes to ask first. The others are asked at the next tick. */
+  /** The nodes to ask first. The others are asked when an answer is overdue. */
   readonly targets: readonly NodeId[];
   phase: 'idle' | 'reading' | 'fetching' | 'imposing' | 'proposing' = 'idle';
   round = -1;
@@ -46,6 +48,8 @@ export class LeaderHandler {
   /** The values to impose, with the highest slot first. */
   history: Value[] = [];
   flights = new Map<number, Flight>();
+  /** Tells which of them have to be sent again. A slot counts as answered when it is chosen. */
+  readonly unchosen: Flights<number>;
   queue = new Map<CommandId, Command>();
   nextSlot = 1;
   /** Number of slots that this round has filled. */
@@ -62,6 +66,7 @@ export class LeaderHandler {
     this.env = env;
     this.consensus = consensus;
     this.follower = follower;
+    this.unchosen = newFlights(env.options, 1);
     this.returns = new Returns(env);
     this.quorum = quorumOf(env.members.length);
     this.targets =
@@ -82,7 +87,9 @@ export class LeaderHandler {
     this.announcedTo = -1;
     this.returnsAtBegin = this.consensus.returns.size;
     // These values may come from a later round than this one.
-    this.consensus.earlyFetched = [];
+    this.consensus.forgetDecided();
+    this.follower.fetcher.reset();
+    this.follower.fetcher.follow(round);
     this.consensus.promise(round);
     for (const target of this.targets) this.read(target);
     this.wait();
@@ -97,6 +104,7 @@ export class LeaderHandler {
     this.commitIndexes.clear();
     this.history = [];
     this.flights.clear();
+    this.unchosen.restart();
     this.queue.clear();
     this.returns.waiting = [];
     this.env.clearTimer('quorum');
@@ -147,8 +155,10 @@ export class LeaderHandler {
     if (known === undefined || value.round > known.round) this.found.set(value.slot, value);
   }
 
+  /** A leader that turns out to be far behind passes its turn, or all would wait for it. */
   gathered(): void {
     this.phase = 'fetching';
+    if (this.follower.isFarBehind(Math.max(...this.commitIndexes.values()))) this.endCause = 'round end';
     this.wait();
     this.fetch();
   }
@@ -159,18 +169,13 @@ export class LeaderHandler {
     const ahead = [...this.commitIndexes].filter(([, index]) => index > committed).map(([id]) => id);
     const from = ahead[Math.floor(this.env.random() * ahead.length)];
     if (from === undefined) this.impose();
-    else this.follower.ask(from);
-  }
-
-  onFetched(fetched: Fetched): void {
-    if (!this.consensus.learn(fetched)) return;
-    this.wait();
-    if (this.follower.isWhole(fetched)) this.fetch();
+    else this.follower.fetcher.hears(from, this.commitIndexes.get(from) ?? 0);
   }
 
   // Impose and decide
 
   impose(): void {
+    this.consensus.forgetDecided();
     const { accepted, committed, lastSlot, returns } = this.consensus;
     if (returns.size > this.returnsAtBegin) {
       this.endCause = 'timeout';
@@ -196,6 +201,7 @@ export class LeaderHandler {
   /** Called at the end of each turn. */
   step(): void {
     if (this.phase === 'idle') return;
+    if (this.endCause === null) this.resendLost();
     if (this.phase === 'imposing') {
       this.send(
         'impose',
@@ -212,7 +218,8 @@ export class LeaderHandler {
         this.taken(() => this.nextValue()),
       );
       if (this.flights.size === 0) this.onNothingInFlight();
-      else if (this.queue.size > 0 && !this.isFull && !this.closing) reportLimit(this.env, 'window');
+      // A short wait is usual at the start of a round.
+      else if (this.queue.size >= windowOf(this.env.options) && !this.isFull) reportLimit(this.env, 'window');
     }
     if (this.endCause === 'round end') this.announce('commit', true);
     else if (this.announcedTo >= 0 && this.consensus.committed > this.announcedTo) this.announce('commit', false);
@@ -235,7 +242,8 @@ export class LeaderHandler {
     while (this.flights.size < windowOf(this.env.options)) {
       const value = next();
       if (value === null) break;
-      this.flights.set(value.slot, { value, votes: new Votes(this.quorum), chosen: false, sentMs: this.env.now() });
+      this.flights.set(value.slot, { value, votes: new Votes(this.quorum), chosen: false });
+      this.unchosen.sent(value.slot, this.env.now());
       values.push(value);
     }
     return values;
@@ -280,6 +288,7 @@ export class LeaderHandler {
     for (const slot of slots) {
       const flight = this.flights.get(slot);
       if (flight?.votes.add(from) === true) flight.chosen = true;
+      if (flight?.chosen === true) this.unchosen.answered(slot, this.env.now());
     }
     for (let slot = this.consensus.committed + 1; ; slot++) {
       const flight = this.flights.get(slot);
@@ -297,8 +306,8 @@ export class LeaderHandler {
     if (this.others.length > 0) this.env.sendBeforeDurable(this.others, { type, round: this.round, committed, ends });
   }
 
-  /** Called once per period. Sends a heartbeat, and repeats what was not answered. */
-  tick(overdueMs: number): void {
+  /** Called once per period. Sends a heartbeat, and repeats reads that were not answered. */
+  tick(): void {
     if (this.phase === 'idle') return;
     this.env.sendBeforeDurable(this.others, {
       type: 'commit',
@@ -307,27 +316,35 @@ export class LeaderHandler {
       ends: false,
     });
     if (this.phase === 'reading') for (const follower of this.others) this.read(follower);
-    else if (
-      this.phase === 'fetching' &&
-      this.follower.transfer.arriving === null &&
-      this.follower.pace.isDue(this.consensus.committed, true)
-    )
-      this.fetch();
-    const overdue = [...this.flights.values()].filter(({ sentMs }) => sentMs <= overdueMs);
-    for (const follower of this.others) this.resend(follower, overdue);
-    for (const flight of overdue) flight.sentMs = this.env.now();
+    else if (this.phase === 'fetching') this.fetch();
   }
 
-  resend(follower: NodeId, overdue: readonly Flight[]): void {
-    const values = overdue.filter(({ votes }) => !votes.voters.has(follower)).map(({ value }) => value);
-    const [page] = pagesOf(values, this.env.maxMessageBytes);
+  resendLost(): void {
+    const nowMs = this.env.now();
+    const probe = this.unchosen.takeProbe(nowMs);
+    const lost = this.unchosen.takeLost(nowMs);
+    if (probe === null && lost.length === 0) return;
+    for (const slot of lost) this.unchosen.sent(slot, nowMs, 'repeated');
+    const slots = probe === null || lost.includes(probe) ? lost : [...lost, probe];
+    for (const follower of this.others) this.resend(follower, slots);
+  }
+
+  /** Answers the part of a fetch that is proposed but not committed yet. */
+  onFetch(follower: NodeId, { from, most }: Fetch): void {
+    const first = Math.max(from, this.consensus.committed + 1);
+    const count = Math.min(from + most - first, this.flights.size);
+    this.resend(
+      follower,
+      Array.from({ length: count }, (_, index) => first + index),
+    );
+  }
+
+  resend(follower: NodeId, slots: readonly number[]): void {
+    const flights = slots.flatMap((slot) => this.flights.get(slot) ?? []);
+    const missed = flights.filter(({ votes }) => !votes.voters.has(follower)).map(({ value }) => value);
     const type = this.phase === 'imposing' ? 'impose' : 'propose';
-    if (page !== undefined)
-      this.env.sendBeforeDurable(follower, {
-        type,
-        round: this.round,
-        committed: this.consensus.committed,
-        values: page,
-      });
+    const { committed } = this.consensus;
+    for (const values of pagesOf(missed, this.env.maxMessageBytes))
+      this.env.sendBeforeDurable(follower, { type, round: this.round, committed, values, again: true });
   }
 }

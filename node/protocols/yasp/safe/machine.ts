@@ -17,29 +17,19 @@
 // - Either the leader handler is active, or the follower handler waits for a leader.
 
 import type { Command, Env, Json, Machine, NodeId, Status } from '../../../contract.ts';
-import { reportLimit } from '../../../kit/limits.ts';
-import { pagesOf } from '../../../kit/pages.ts';
-import { intervalOf, type Options, timeoutOf, windowOf } from '../options.ts';
+import { type Options, timeoutOf } from '../options.ts';
 import { ConsensusHandler } from './consensus-handler.ts';
 import { FollowerHandler } from './follower-handler.ts';
+import { Forwarder } from './forwarder.ts';
 import { LeaderHandler } from './leader-handler.ts';
-import { fits, leaderOf, messageFrom } from './messages.ts';
-import type { Entry, Fetched, Message, LeaderMessage, StateMessage } from './messages.ts';
+import { leaderOf, messageFrom } from './messages.ts';
+import type { Commit, Entry, Fetched, Message, LeaderMessage, StateMessage } from './messages.ts';
 import { Recovery } from './recovery.ts';
+import { tickMsOf } from './timing.ts';
 
 type Cause = 'round end' | 'timeout' | 'timer' | 'larger';
 
-const MAX_PENDING = 20_000;
-/** Ticks in a timeout. Heartbeats, retransmissions and fetches come once per tick. */
-const TICKS = 4;
-/**
- * Ticks after which a command is forwarded again. They double each time, or a slow link would carry nothing but
- * repetitions.
- */
-const FIRST_RETRY_TICKS = 3;
-const MAX_RETRY_TICKS = 24;
-/** The most uncommitted commands to forward to a leader without an interval, unless its window is larger. */
-const MAX_FORWARDED = 2_048;
+const MIN_RESEND_MS = 1;
 
 export class SafeMachine implements Machine<Json, Entry> {
   readonly env: Env<Message, Entry, Options>;
@@ -48,11 +38,14 @@ export class SafeMachine implements Machine<Json, Entry> {
   readonly follower: FollowerHandler;
   readonly leading: LeaderHandler;
   readonly recovery: Recovery;
+  readonly forwarder: Forwarder;
   round = 0;
   leader: NodeId | null = null;
-  ticks = 0;
-  /** Pending commands not yet sent to the current leader. Some may have been committed in the meantime. */
-  unsent: Command[] = [];
+  /** The round that this node has ended last. It says so again at each tick until the next one has begun. */
+  ended: Commit | null = null;
+  /** When the timers fire that end a turn, in which lost messages are sent again. */
+  tickAtMs = 0;
+  resendAtMs = Infinity;
   stopped = false;
 
   constructor(env: Env<Message, Entry, Options>) {
@@ -61,6 +54,7 @@ export class SafeMachine implements Machine<Json, Entry> {
     this.consensus = new ConsensusHandler(env);
     this.follower = new FollowerHandler(env, this.consensus);
     this.leading = new LeaderHandler(env, this.consensus, this.follower);
+    this.forwarder = new Forwarder(env, this.consensus.pending);
     this.recovery = new Recovery(env, this.consensus);
   }
 
@@ -71,7 +65,7 @@ export class SafeMachine implements Machine<Json, Entry> {
     this.round = this.consensus.round;
     const { stopAfterMs } = this.env.options;
     if (stopAfterMs !== null) this.env.setTimer('stop', stopAfterMs);
-    this.env.setTimer('tick', this.tickMs);
+    this.setTick();
     if (entries.length === 0 && this.mayLead(0)) this.leading.begin(0);
     else this.awaitLeader();
   }
@@ -81,8 +75,9 @@ export class SafeMachine implements Machine<Json, Entry> {
     return leaderOf(round, this.env.members) === this.env.self && this.consensus.recovery === null;
   }
 
-  get tickMs(): number {
-    return timeoutOf(this.env.options) / TICKS;
+  setTick(): void {
+    this.tickAtMs = this.env.now() + tickMsOf(this.env.options);
+    this.env.setTimer('tick', tickMsOf(this.env.options));
   }
 
   awaitLeader(): void {
@@ -92,6 +87,7 @@ export class SafeMachine implements Machine<Json, Entry> {
   timer(name: string): void {
     if (this.stopped) return;
     if (name === 'tick') this.tick();
+    else if (name === 'resend') this.resendAtMs = Infinity;
     else if (name === 'leader') this.bump('timeout', Math.max(this.round, this.consensus.round) + 1);
     else if (name === 'quorum') this.leading.endCause = 'timeout';
     else if (name === 'round') this.leading.closing = true;
@@ -115,7 +111,8 @@ export class SafeMachine implements Machine<Json, Entry> {
       case 'nack':
         return this.onNack(message.promised);
       case 'fetch':
-        return this.follower.onFetch(from, message);
+        this.follower.onFetch(from, message);
+        return this.leading.onFetch(from, message);
       case 'fetched':
         return this.onFetched(from, message);
       case 'state':
@@ -138,34 +135,44 @@ export class SafeMachine implements Machine<Json, Entry> {
   }
 
   commands(batch: readonly Command[]): void {
-    for (const command of batch) {
-      const { pending } = this.consensus;
-      const known = pending.get(command.id);
-      if (known !== undefined) known.retryTicks = FIRST_RETRY_TICKS;
-      else if (!fits(command, this.env.maxMessageBytes)) this.env.reject(command.id, 'malformed');
-      else if (this.stopped || pending.size >= MAX_PENDING) this.env.reject(command.id, 'busy');
-      else {
-        pending.set(command.id, { command, since: null, retryTicks: FIRST_RETRY_TICKS });
-        this.unsent.push(command);
-      }
-    }
+    for (const command of batch) this.forwarder.take(command, this.stopped);
   }
 
-  /** Sends everything that was gathered in this turn. */
+  /** Sends everything that was gathered in this turn, and again what was lost. */
   turn(): void {
     if (this.stopped) return;
-    this.forward();
-    this.leading.step();
-    const { endCause } = this.leading;
-    if (endCause !== null)
-      this.bump(this.leading.closing && endCause === 'round end' ? 'timer' : endCause, this.round + 1);
+    const { leading, forwarder } = this;
+    if (leading.phase !== 'idle') for (const command of forwarder.taken(Infinity)) leading.offer(command);
+    else if (this.leader !== null) forwarder.forward(this.leader);
+    leading.step();
+    const { endCause } = leading;
+    if (endCause === 'round end')
+      this.ended = { type: 'commit', round: this.round, committed: this.consensus.committed, ends: true };
+    if (endCause !== null) this.bump(leading.closing && endCause === 'round end' ? 'timer' : endCause, this.round + 1);
     this.follower.flush();
+    if (this.fetches) this.follower.fetch();
     this.recovery.end();
+    this.setResend();
+  }
+
+  /** Fetched values are of no use to a leader that imposes or proposes, because it knows all commits that matter. */
+  get fetches(): boolean {
+    return this.leading.phase === 'idle' || this.leading.phase === 'fetching';
+  }
+
+  /** The timer is only ever moved forward, and not needed if a tick comes first. */
+  setResend(): void {
+    const fetchAtMs =
+      this.fetches && this.follower.transfer.arriving === null ? this.follower.fetcher.dueAtMs : Infinity;
+    const dueAtMs = Math.min(this.leading.unchosen.dueAtMs, this.forwarder.dueAtMs, fetchAtMs);
+    if (dueAtMs >= Math.min(this.tickAtMs, this.resendAtMs)) return;
+    this.resendAtMs = dueAtMs;
+    this.env.setTimer('resend', Math.max(MIN_RESEND_MS, dueAtMs - this.env.now()));
   }
 
   /** Data that leaders make are written to the original's log, on every node. So none may skip them by a state. */
   compact(): void {
-    if (this.env.options.dataSize === null) this.consensus.shorten(this.follower.transfer.offeredSlot ?? Infinity);
+    if (this.env.options.dataSize === null) this.consensus.shorten(this.follower.keptAfter);
   }
 
   status(): Status {
@@ -189,18 +196,21 @@ export class SafeMachine implements Machine<Json, Entry> {
     this.leading.stop();
     this.round = round;
     this.leader = null;
-    this.unsent = [];
+    this.forwarder.restart();
     if (this.mayLead(round)) {
       this.env.clearTimer('leader');
       this.leading.begin(round);
-      this.offerPending();
     } else this.awaitLeader();
   }
 
-  offerPending(): void {
-    const pending = [...this.consensus.pending.values()];
-    for (const waiting of pending) waiting.since = null;
-    this.unsent = pending.map(({ command }) => command);
+  /** Goes to the round after one that has ended. A node that is far behind passes its turn, or all would wait for it. */
+  onRoundEnd({ round, committed }: Commit): void {
+    // This node may already have heard the leader of a later round.
+    const next = Math.max(round + 1, this.consensus.round);
+    if (!this.follower.isFarBehind(committed) || !this.mayLead(next)) return this.bump('round end', next);
+    this.ended = { type: 'commit', round: next, committed: 0, ends: true };
+    this.env.sendBeforeDurable(this.leading.others, this.ended);
+    return this.bump('round end', next + 1);
   }
 
   /**
@@ -220,12 +230,12 @@ export class SafeMachine implements Machine<Json, Entry> {
         return this.follower.onRead(from, message);
       case 'impose':
       case 'propose':
+        this.forwarder.arrived(message.values);
         return this.follower.onPropose(from, message);
       case 'decide':
       case 'commit':
         this.follower.onCommit(from, message);
-        // This node may already have heard the leader of a later round.
-        if (message.ends) this.bump('round end', Math.max(round + 1, this.consensus.round));
+        if (message.ends) this.onRoundEnd(message);
     }
   }
 
@@ -236,8 +246,9 @@ export class SafeMachine implements Machine<Json, Entry> {
     this.consensus.heard = Math.max(this.consensus.heard, round);
     if (this.leader !== from) {
       this.leader = from;
-      this.offerPending();
+      this.forwarder.restart();
     }
+    this.follower.fetcher.follow(round);
     this.awaitLeader();
   }
 
@@ -247,76 +258,45 @@ export class SafeMachine implements Machine<Json, Entry> {
     this.bump('larger', own ? promised + 1 : promised);
   }
 
-  /** Fetched values are of no use to a leader that imposes or proposes, because it knows all commits that matter. */
   onFetched(from: NodeId, fetched: Fetched): void {
-    if (this.leading.phase === 'fetching' && fetched.round <= this.round) this.leading.onFetched(fetched);
-    else if (this.leading.phase === 'idle') this.follower.onFetched(from, fetched);
-    else this.onNack(fetched.round);
+    if (!this.takesCatchUp(from, fetched.round)) return;
+    this.forwarder.arrived(fetched.values);
+    if (!this.follower.onFetched(from, fetched) || this.leading.phase !== 'fetching') return;
+    this.leading.wait();
+    this.leading.fetch();
   }
 
   onState(from: NodeId, message: StateMessage): void {
-    const fetches = this.leading.phase === 'fetching' && message.round <= this.round;
-    if (!fetches && this.leading.phase !== 'idle') {
-      this.onNack(message.round);
-      return;
-    }
+    if (!this.takesCatchUp(from, message.round)) return;
     const isInstalled = this.follower.onState(from, message);
-    if (isInstalled) this.unsent = [];
-    if (fetches) this.leading.wait();
-    if (!isInstalled) return;
-    if (fetches) this.leading.fetch();
-    else if (message.committed > this.consensus.committed) this.follower.ask(from);
+    if (isInstalled) this.forwarder.restart();
+    if (this.leading.phase !== 'fetching') return;
+    this.leading.wait();
+    if (isInstalled) this.leading.fetch();
   }
 
-  // Commands of clients
-
-  /**
-   * Forwards pending commands to the leader. Their number is limited, because they are sent again to each new leader,
-   * and would fill a slow link.
-   */
-  forward(): void {
-    if (this.unsent.length === 0) return;
-    if (this.leading.phase !== 'idle') for (const command of this.taken(Infinity)) this.leading.offer(command);
-    else if (this.leader !== null) {
-      const interval = intervalOf(this.env.options);
-      const commands = this.taken(interval || Math.max(MAX_FORWARDED, windowOf(this.env.options)));
-      if (this.unsent.length > 0) reportLimit(this.env, interval === 0 ? 'window' : 'interval');
-      for (const page of pagesOf(commands, this.env.maxMessageBytes))
-        this.env.send(this.leader, { type: 'forward', commands: page });
-    }
-  }
-
-  /** Takes commands from `unsent` until the leader has `most` uncommitted ones. */
-  taken(most: number): readonly Command[] {
-    const { pending } = this.consensus;
-    if (pending.size - this.unsent.length >= most) return [];
-    const waiting = this.unsent.filter(({ id }) => pending.has(id));
-    const taken = waiting.slice(0, most - (pending.size - waiting.length));
-    this.unsent = waiting.slice(taken.length);
-    for (const { id } of taken) pending.get(id)!.since = this.ticks;
-    return taken;
+  /** Whether to use values or a state from a node that knows of this round. */
+  takesCatchUp(from: NodeId, round: number): boolean {
+    // The leader's heartbeats may be waiting behind this data.
+    if (from === this.leader) this.awaitLeader();
+    if (this.leading.phase === 'idle' || (this.leading.phase === 'fetching' && round <= this.round)) return true;
+    this.onNack(round);
+    return false;
   }
 
   tick(): void {
-    this.env.setTimer('tick', this.tickMs);
-    this.ticks++;
-    this.leading.tick(this.env.now() - 1.5 * this.tickMs);
-    if (this.leading.phase === 'idle') this.follower.tick();
-    this.follower.tickTransfer();
+    this.setTick();
+    if (this.leader !== null || this.leading.phase !== 'idle' || this.ended?.round !== this.round - 1)
+      this.ended = null;
+    else this.env.sendBeforeDurable(leaderOf(this.round, this.env.members), this.ended);
+    this.leading.tick();
+    this.follower.tick(this.leader);
     this.recovery.ask(this.leader);
-    const late = [...this.consensus.pending.values()].filter(
-      ({ since, retryTicks }) => since !== null && this.ticks - since >= retryTicks,
-    );
-    for (const waiting of late) {
-      waiting.since = null;
-      waiting.retryTicks = Math.min(2 * waiting.retryTicks, MAX_RETRY_TICKS);
-    }
-    this.unsent.unshift(...late.map(({ command }) => command));
   }
 
   stop(): void {
     this.stopped = true;
     this.leading.stop();
-    for (const name of ['leader', 'tick']) this.env.clearTimer(name);
+    for (const name of ['leader', 'tick', 'resend']) this.env.clearTimer(name);
   }
 }

@@ -5,7 +5,7 @@
 //   impose · ack · decide      the leader proposes the reported values again in its round
 //   propose · ack · commit     new values
 //   nack                       the round is below the promise
-//   fetch · fetched            decided values for a node that lags
+//   fetch · fetched            values for a node that has missed them
 //   state · fetchState         if they are forgotten, it gets the state, in parts
 //   forward                    commands of clients, to the leader
 //   recovering · recovered     a node that has lost its disk asks for its vote
@@ -53,8 +53,10 @@ export type Gather = {
   readonly committed: number;
   readonly values: readonly Accepted[];
 };
+/** `again` marks a retransmission. */
 export type Propose = {
   readonly type: 'impose' | 'propose';
+  readonly again?: boolean;
   readonly round: number;
   readonly committed: number;
   readonly values: readonly Value[];
@@ -70,15 +72,11 @@ export type Commit = {
 export type Nack = { readonly type: 'nack'; readonly promised: number };
 /** `most` limits the number of values in the answer. */
 export type Fetch = { readonly type: 'fetch'; readonly from: number; readonly most: number };
-/**
- * Decided values. `round` is the highest round that the sender knows of, so none of them was decided in a higher one.
- * `upTo` is the last slot of the whole answer, which may have several messages.
- */
+/** Decided values. `round` is the highest round that the sender knows of, so none was decided in a higher one. */
 export type Fetched = {
   readonly type: 'fetched';
   readonly round: number;
   readonly committed: number;
-  readonly upTo: number;
   readonly values: readonly Value[];
 };
 /** `round` and `committed` as in Fetched. */
@@ -154,19 +152,20 @@ function isRound(value: Json | undefined): value is number {
 const isValue = form({ slot: isSlot, epoch: isRound, command: orNull(isCommand), returned: optional(isText) });
 const areAccepted = list(form({ round: isRound }, isValue), MAX_SLOTS);
 const hasValues = form({ round: isRound, committed: isNatural, values: list(isValue, MAX_SLOTS) });
+const isProposal = form({ again: optional(isBoolean) }, hasValues);
 const isDecision = form({ round: isRound, committed: isNatural, ends: isBoolean });
 
 const read = readerByType<Message>({
   read: form({ round: isRound, from: isSlot }),
   gather: form({ round: isRound, from: isSlot, next: orNull(isSlot), committed: isNatural, values: areAccepted }),
-  impose: hasValues,
-  propose: hasValues,
+  impose: isProposal,
+  propose: isProposal,
   ack: form({ round: isRound, slots: list(isSlot, MAX_SLOTS) }),
   decide: isDecision,
   commit: isDecision,
   nack: form({ promised: isRound }),
   fetch: form({ from: isSlot, most: isNatural }),
-  fetched: form({ upTo: isNatural }, hasValues),
+  fetched: hasValues,
   state: form({ round: isRound, committed: isNatural }, isStatePart),
   fetchState: form({}, isStateFetch),
   forward: form({ commands: list(isCommand) }),
