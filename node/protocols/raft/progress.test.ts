@@ -167,6 +167,17 @@ describe('the window', () => {
     expect(progress.window.bytes).toBe(20_000);
   });
 
+  test('starts after a snapshot with what that has moved in a round trip', () => {
+    const progress = pipelining();
+    progress.probeFrom(11);
+    progress.offer = { atMs: 0, waitMs: 1_000, fetchedBytes: 0, sinceMs: 0 };
+    progress.fetched(500_000, 100);
+    expect(progress.window.bytes).toBe(16_384);
+    progress.fetched(1, 500);
+    progress.accepted(accepted(90), 600);
+    expect(progress.window.bytes).toBe(100_000);
+  });
+
   test('starts small after a second timeout in a row', () => {
     const progress = pipelining();
     for (const atMs of [0, 1]) send(progress, atMs);

@@ -18,6 +18,15 @@ const LONGEST_TIMEOUT = 16;
 /** After a loss, the link counts as lossy for this many messages. */
 const LOSSY_MESSAGES = 512;
 
+type Offer = {
+  /** When the follower was last offered the snapshot or fetched a part, and how long to wait after that. */
+  atMs: number;
+  readonly waitMs: number;
+  /** What it has fetched since it was offered. */
+  fetchedBytes: number;
+  readonly sinceMs: number;
+};
+
 export class Progress {
   nextIndex: number;
   matchIndex = 0;
@@ -31,8 +40,8 @@ export class Progress {
   hasTimedOut = false;
   /** For how many more messages the link counts as lossy. */
   lossyFor = 0;
-  /** While it needs a snapshot: when it was last offered one or fetched a part, and how long to wait after that. */
-  offer: { atMs: number; readonly waitMs: number } | null = null;
+  /** While it needs a snapshot. */
+  offer: Offer | null = null;
   lastContactMs: number;
   /** Refusals at or below matchIndex since the last acceptance. */
   denials = 0;
@@ -84,6 +93,16 @@ export class Progress {
     if (this.probing) return;
     if (message.isResend) this.trimLost(message.last);
     else this.nextIndex = message.last + 1;
+  }
+
+  /** A snapshot measures the link, so the entries after it need not start slowly again. */
+  fetched(bytes: number, nowMs: number): void {
+    const { offer } = this;
+    if (offer === null) return;
+    // What is requested now has not crossed the link yet.
+    if (nowMs > offer.sinceMs) this.window.widen((offer.fetchedBytes / (nowMs - offer.sinceMs)) * this.distanceMs);
+    offer.fetchedBytes += bytes;
+    offer.atMs = nowMs;
   }
 
   accepted(reply: Accepted, nowMs: number): void {

@@ -168,16 +168,23 @@ export class Replication {
     if (!this.isAlive(progress) || (offer !== null && nowMs < offer.atMs + offer.waitMs)) return;
     const { heartbeatMs } = this.followers.limits;
     const waitMs = offer === null ? FIRST_OFFER_WAIT * heartbeatMs : 2 * offer.waitMs;
-    progress.offer = { atMs: nowMs, waitMs: Math.min(waitMs, LONGEST_OFFER_WAIT * heartbeatMs) };
+    progress.offer = {
+      atMs: nowMs,
+      waitMs: Math.min(waitMs, LONGEST_OFFER_WAIT * heartbeatMs),
+      fetchedBytes: 0,
+      sinceMs: nowMs,
+    };
     const part = this.transfer.offer(progress.nextIndex, () => this.log.offer());
     this.env.sendBeforeDurable(id, { type: 'snapshotPart', term: this.term, ...part });
   }
 
   fetchSnapshot(from: NodeId, message: FetchSnapshot): void {
-    const offer = this.followers.progress.get(from)?.offer ?? null;
-    if (offer !== null) offer.atMs = this.env.now();
-    for (const part of this.transfer.answer(message, () => this.log.offer()))
+    let bytes = 0;
+    for (const part of this.transfer.answer(message, () => this.log.offer())) {
       this.env.sendBeforeDurable(from, { type: 'snapshotPart', term: this.term, ...part });
+      bytes += part.text.length;
+    }
+    this.followers.progress.get(from)?.fetched(bytes, this.env.now());
   }
 
   isAlive({ lastContactMs }: Progress): boolean {

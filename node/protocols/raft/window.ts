@@ -69,6 +69,10 @@ export class Window {
     }
     const targetMs = this.baseMs + toleratedMs;
     const byBurst = burstBytes === 0 ? 0 : Math.min(MAX_BURST_GAIN * flightBytes, (burstBytes / queueMs) * targetMs);
-    this.bytes = Math.min(limits.windowBytes, Math.max(this.bytes, bytesPerMs * targetMs, byBurst));
+    this.widen(Math.max(bytesPerMs * targetMs, byBurst));
+  }
+
+  widen(bytes: number): void {
+    this.bytes = Math.min(this.limits.windowBytes, Math.max(this.bytes, bytes));
   }
 }
