@@ -32,7 +32,7 @@ const restartMs = (events: readonly LabEvent[]) => events.find(({ life }) => lif
 test.each([
   { options: '', loss: '3%', rate: '500/s', factor: 1.3 },
   { options: '', loss: '10%', rate: '100/s', factor: 1.6 },
-  { options: 'thrifty: true', loss: '10%', rate: '100/s', factor: 1.6 },
+  { options: 'thrifty: true', loss: '3%', rate: '200/s', factor: 1.3 },
 ])(
   'at $rate and $loss loss the median of {$options} stays near the optimum of 355 ms',
   async (given) => {

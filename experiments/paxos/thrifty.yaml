@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../experiment.schema.json
 # Thrifty: phase 2 goes to the quickest q2 acceptors alone: fewer messages for the same latency. When one of them stands still, a
-# command waits for the resend to the others, and the next ones ask another acceptor until it is back; without thrift nothing is felt.
+# command waits for one retransmission timeout, and the next ones ask another acceptor until it is back.
 name: paxos-thrifty
 protocols:
   - { paxos: { thrifty: false }, as: to-all }

@@ -90,10 +90,18 @@ export class Commander {
    */
   askedOf(members: readonly NodeId[]): readonly NodeId[] {
     const { ballot } = this.proposer;
-    if (this.options.thrifty)
-      return this.quorums.quickest(ballot, members, (member) => this.streams.responseMs(member));
+    if (this.options.thrifty) return this.quickestOf(members);
     const keepsUp = (member: NodeId) => !this.streams.lags(member);
     return this.quorums.phase2(ballot, members, keepsUp) ? members.filter(keepsUp) : members;
+  }
+
+  /** Without a spare vote each loss delays all later slots, so on lossy links one more acceptor is asked. */
+  quickestOf(members: readonly NodeId[]): readonly NodeId[] {
+    const responseMs = (member: NodeId) => this.streams.responseMs(member);
+    const quorum = this.quorums.quickest(this.proposer.ballot, members, responseMs);
+    if (!this.streams.isLossy) return quorum;
+    const rest = members.filter((member) => !quorum.includes(member)).toSorted((a, b) => responseMs(a) - responseMs(b));
+    return [...quorum, ...rest.slice(0, 1)];
   }
 
   heartbeatAnswered(from: NodeId, decidedTo: number): void {

@@ -15,6 +15,9 @@ import type { Proposal } from './values.ts';
 /** An acceptor lags if this many proposals in a row are long overdue. Random loss hardly explains that. */
 const LAGGING_SLOTS = 8;
 
+/** Periods for which two losses within one period make the links count as lossy. */
+const LOSSY_PERIODS = 8;
+
 export class Streams {
   readonly env: PaxosEnv;
   readonly learner: Learner;
@@ -24,8 +27,10 @@ export class Streams {
   byAcceptor = new Map<NodeId, Stream>();
   /** When recent slots were proposed in this ballot, oldest first. Distant acceptors answer after the decision. */
   proposedMs = new Map<number, number>();
-  /** When the timer `resend` fires. It is only ever moved forward in time by firing, which saves most calls. */
+  /** When the timer `resend` fires. It is only set again for an earlier time, so it may fire for nothing. */
   timerMs = Infinity;
+  lastLossMs = -Infinity;
+  lossyUntilMs = -Infinity;
 
   constructor(env: PaxosEnv, learner: Learner, proposer: Proposer, timeoutMs: Settings['timeoutMs'], periodMs: number) {
     this.env = env;
@@ -51,6 +56,10 @@ export class Streams {
     if (member === this.env.self) return -1;
     const stream = this.byAcceptor.get(member);
     return stream === undefined || stream.isSilent ? Infinity : (stream.roundTrip.smoothedMs ?? Infinity);
+  }
+
+  get isLossy(): boolean {
+    return this.env.now() < this.lossyUntilMs;
   }
 
   beginBallot(): void {
@@ -92,7 +101,9 @@ export class Streams {
     const nowMs = this.env.now();
     const { inFlight } = this.proposer;
     for (const [acceptor, stream] of this.byAcceptor) {
+      const dueBefore = stream.due.size;
       if (stream.findLost(inFlight, nowMs) <= nowMs) this.probe(acceptor, stream);
+      if (stream.due.size > dueBefore) this.noteLoss(nowMs);
       // The second copy may be lost too, so acceptors that thrifty sending has left out get one as well.
       if (stream.resentBytes < this.env.maxMessageBytes) for (const slot of stream.due) this.askAll(slot, false);
     }
@@ -105,6 +116,11 @@ export class Streams {
     if (nowMs + afterMs >= this.timerMs) return;
     this.timerMs = nowMs + afterMs;
     this.env.setTimer('resend', afterMs);
+  }
+
+  noteLoss(nowMs: number): void {
+    if (nowMs - this.lastLossMs <= this.periodMs) this.lossyUntilMs = nowMs + LOSSY_PERIODS * this.periodMs;
+    this.lastLossMs = nowMs;
   }
 
   /** Sends the oldest unanswered values again, and offers all of them to the acceptors that were not asked. */
