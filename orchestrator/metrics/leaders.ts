@@ -5,6 +5,7 @@ import { leads } from '../../node/leads.ts';
 import type { LabEvent } from '../kinds.ts';
 import { isIn } from './commands.ts';
 import type { Window } from './commands.ts';
+import { countBelow } from './statistics.ts';
 
 type Reign = { readonly fromMs: number; readonly node: NodeId | null; readonly epoch: number };
 type News = { readonly atMs: number; readonly node: NodeId; readonly epoch: number; readonly leader: NodeId | null };
@@ -12,11 +13,13 @@ type News = { readonly atMs: number; readonly node: NodeId; readonly epoch: numb
 export class Leaders {
   readonly #reigns: Reign[] = [];
   readonly #news: News[] = [];
+  readonly #timesMs: number[] = [];
 
   observe(event: LabEvent): void {
     if (event.type !== 'status') return;
     const { epoch, leader } = event.status;
     this.#news.push({ atMs: event.atMs, node: event.node, epoch, leader });
+    this.#timesMs.push(event.atMs);
     const last = this.#reigns.at(-1);
     if (leads(event.node, event.status)) {
       if (last?.node !== event.node || last.epoch !== epoch)
@@ -31,7 +34,8 @@ export class Leaders {
 
   /** The nodes that any node began to take for the leader between these times, whether they were up or not. */
   named(fromMs: number, toMs: number): readonly NodeId[] {
-    return this.#news.flatMap(({ atMs, leader }) => (atMs > fromMs && atMs <= toMs ? (leader ?? []) : []));
+    const [first, last] = [fromMs, toMs].map((ms) => countBelow(this.#timesMs, ms));
+    return this.#news.slice(first, last).flatMap(({ leader }) => leader ?? []);
   }
 
   /** How many new epochs began with a leader in the window. */

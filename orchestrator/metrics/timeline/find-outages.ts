@@ -2,7 +2,7 @@
 
 import { ascending, joinedSeries, listOf, type Series } from '../../spool/series.ts';
 import type { Outcome, Window } from '../commands.ts';
-import { medianOfSorted } from '../statistics.ts';
+import { countBelow, medianOfSorted } from '../statistics.ts';
 import { lengthOf, merged, type Stall, stallsOf } from './stalls.ts';
 
 /** An outage is longer than the normal gap by this factor, and by at least this time. */
@@ -119,14 +119,4 @@ function beyondLatency(
     const before = medianFrom(countBelow(sentMs, stall.fromMs - ms) - LATENCY.requests);
     return !suspects.has(stall) || exceeds(ms, Math.max(before, medianFrom(countBelow(sentMs, stall.toMs))));
   });
-}
-
-export function countBelow(sorted: ArrayLike<number>, limit: number): number {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((sorted[middle] as number) < limit) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

@@ -4,7 +4,7 @@
 import type { Slowdown } from '../../kinds.ts';
 import { ascending, type Series } from '../../spool/series.ts';
 import type { Outcome, Window } from '../commands.ts';
-import { countBelow } from './find-outages.ts';
+import { countBelow } from '../statistics.ts';
 
 /** Fewer requests on either side show nothing. */
 const LEAST_REQUESTS = 8;

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { planWith, put, Stream } from '../../../test/event-stream.ts';
 import { summaryOf } from '../../../test/judged.ts';
 import type { Action, LabEvent, Plan, SystemSpec } from '../../kinds.ts';
+import { longestOutage } from './timeline.ts';
 
 type Injected = readonly [atMs: number, name: string, action: Action & { readonly node: string }];
 
@@ -51,6 +52,21 @@ test('an outage long before the first fault is charged to none, and does not pas
   const timeline = timelineOf([crash(8_000, 'n3')], (atMs) => (atMs >= 3_000 && atMs < 4_000 ? 4_002 - atMs : 2));
   expect(timeline?.outages).toMatchObject([{ fromMs: 3_000, causes: [] }]);
   expect(timeline?.normalGapMs).toBe(2);
+});
+
+test('the latest of a series of outages makes no lower bound of the longest, but a first one does', () => {
+  const outage = (fromMs: number, ms: number, ended: boolean, cause = 0) => ({
+    fromMs,
+    toMs: fromMs + ms,
+    ended,
+    causes: [cause],
+    contributing: [],
+    byEnd: false,
+  });
+  const series = [outage(0, 900, true), outage(2_000, 600, true)];
+  expect(longestOutage([...series, outage(4_000, 500, false)])).toMatchObject({ value: 900, bound: '=' });
+  expect(longestOutage([...series, outage(4_000, 950, false)])).toMatchObject({ value: 950, bound: '>' });
+  expect(longestOutage([...series, outage(4_000, 500, false, 1)])).toMatchObject({ value: 900, bound: '>' });
 });
 
 test('a fault that makes every request slow is a slowdown, and not many outages', () => {

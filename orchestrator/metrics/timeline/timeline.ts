@@ -166,15 +166,26 @@ export function worstOutage({ outages }: Timeline): TimelineOutage | null {
     );
 }
 
-export function timelineFigures(timeline: Timeline): { readonly [name: string]: Figure } {
-  const worst = worstOutage(timeline);
-  const isOpen = timeline.outages.some(({ causes, ended }) => causes.length > 0 && !ended);
+/**
+ * The length of the longest one, or 0. It is a lower bound where one did not end, unless that is only the latest of a
+ * series, as with a dead node whose round is lost again and again.
+ */
+export function longestOutage(outages: readonly TimelineOutage[]): Figure {
+  const isOpen = (open: TimelineOutage) => {
+    const series = outages.filter(({ ended, causes }) => ended && causes.join() === open.causes.join());
+    return series.length < 2 || series.every((each) => lengthOf(each) < lengthOf(open));
+  };
   return {
-    downtime: {
-      value: timeline.faults.length === 0 ? null : worst === null ? 0 : lengthOf(worst),
-      unit: 'ms',
-      bound: isOpen ? '>' : '=',
-    },
-    'downtime.normal': { value: timeline.normalGapMs, unit: 'ms', bound: '=' },
+    value: outages.reduce((most, each) => Math.max(most, lengthOf(each)), 0),
+    unit: 'ms',
+    bound: outages.some((outage) => !outage.ended && isOpen(outage)) ? '>' : '=',
+  };
+}
+
+export function timelineFigures({ faults, outages, normalGapMs }: Timeline): { readonly [name: string]: Figure } {
+  const downtime = longestOutage(outages.filter(({ causes }) => causes.length > 0));
+  return {
+    downtime: faults.length === 0 ? { ...downtime, value: null } : downtime,
+    'downtime.normal': { value: normalGapMs, unit: 'ms', bound: '=' },
   };
 }

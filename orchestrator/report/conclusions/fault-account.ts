@@ -4,6 +4,7 @@ import { duration, lowerMedian } from '../../format/figures.ts';
 import { counted, listed } from '../../format/text.ts';
 import type { Figure, Plan, Summary, TimelineFault, TimelineOutage } from '../../kinds.ts';
 import { lengthOf } from '../../metrics/timeline/stalls.ts';
+import { longestOutage } from '../../metrics/timeline/timeline.ts';
 import { causeInWords, faultName, faultsOf, slowdownInWords, unmetInWords } from './fault-words.ts';
 import { durationInWords, medianInWords, rangeInWords } from './spread.ts';
 
@@ -28,7 +29,7 @@ function keyOf({ causes, contributing, byEnd }: TimelineOutage): string {
 
 /** The worst first. Outages that no fault explains have no causes. */
 export function chargesOf(runs: readonly Summary[]): readonly Charge[] {
-  const all = runs.map(({ timeline }) => (timeline?.outages ?? []).toSorted((a, b) => lengthOf(b) - lengthOf(a)));
+  const all = runs.map(({ timeline }) => timeline?.outages ?? []);
   const totalMs = ({ figures }: Charge) => figures.reduce((sum, { value }) => sum + (value ?? 0), 0);
   return [...new Set(all.flat().map(keyOf))]
     .map((key): Charge => {
@@ -37,11 +38,7 @@ export function chargesOf(runs: readonly Summary[]): readonly Charge[] {
         .filter(({ length }) => length > 0);
       return {
         outage: own.flat().reduce((most, each) => (lengthOf(each) > lengthOf(most) ? each : most)),
-        figures: own.map((outages) => ({
-          value: lengthOf(outages[0] as TimelineOutage),
-          unit: 'ms',
-          bound: outages.every(({ ended }) => ended) ? '=' : '>',
-        })),
+        figures: own.map(longestOutage),
         times: lowerMedian(own.map(({ length }) => length).sort((a, b) => a - b)) ?? 1,
       };
     })

@@ -1,22 +1,14 @@
 // What one fault did in one run, for a row of a table or an annotation.
 
 import { listed } from '../../format/text.ts';
-import type { Figure, Summary, TimelineFault, TimelineOutage } from '../../kinds.ts';
-import { lengthOf } from '../../metrics/timeline/stalls.ts';
+import type { Figure, Summary, TimelineFault } from '../../kinds.ts';
+import { longestOutage } from '../../metrics/timeline/timeline.ts';
 import { faultName, slowdownInWords } from './fault-words.ts';
 import { durationInWords } from './spread.ts';
 
-function longestOf(outages: readonly TimelineOutage[]): Figure {
-  return {
-    value: outages.reduce((most, each) => Math.max(most, lengthOf(each)), 0),
-    unit: 'ms',
-    bound: outages.every(({ ended }) => ended) ? '=' : '>',
-  };
-}
-
 /** The longest outage that is charged to this fault. One with several causes counts once, for the first. */
 export function downtimeOf({ timeline }: Summary, index: number): Figure {
-  return longestOf(timeline?.outages.filter(({ causes }) => causes[0] === index) ?? []);
+  return longestOutage(timeline?.outages.filter(({ causes }) => causes[0] === index) ?? []);
 }
 
 export function effectInWords(summary: Summary, { index, effect, slowdown, outages: count }: TimelineFault): string {
@@ -32,7 +24,7 @@ export function effectInWords(summary: Summary, { index, effect, slowdown, outag
     const what = count === 1 ? 'an outage of' : `${count} outages, the longest of`;
     return [
       `${own.length > 0 && own.every(({ byEnd }) => byEnd) ? 'its end ' : ''}caused ${
-        own.length === 0 ? `${count} shorter outages` : `${what} ${durationInWords(longestOf(own))}`
+        own.length === 0 ? `${count} shorter outages` : `${what} ${durationInWords(longestOutage(own))}`
       }`,
       ...(others === '' ? [] : [`together with ${others}`]),
       ...(earlier === '' ? [] : [`on top of ${earlier}`]),

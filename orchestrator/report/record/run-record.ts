@@ -2,6 +2,7 @@
 // a page with many runs stays small. Times are ms since the begin of the measure window, as in the experiment file.
 
 import type { AnySubject, Expected, NodeId } from '../../../node/contract.ts';
+import { regionRowsOf } from '../../format/latency-metrics.ts';
 import type { FaultInterval, LabEvent, Plan, Summary } from '../../kinds.ts';
 import { closedFormOf } from '../../metrics/closed-form/expected-rows.ts';
 import { factsOf } from '../../metrics/closed-form/facts.ts';
@@ -209,7 +210,8 @@ export class RunRecorder {
   /**
    * null unless it reproduces the figures of the summary: a page shows only the closed form that the run was judged by.
    */
-  #closedForm({ expected: rows, certificate }: Summary): readonly number[] | null {
+  #closedForm(summary: Summary): readonly number[] | null {
+    const [rows, { certificate }] = [regionRowsOf(summary), summary];
     const protocol = this.#protocol;
     const samples = rows.reduce((sum, row) => sum + row.samples, 0);
     if (protocol === null || samples === 0) return null;
