@@ -1,6 +1,6 @@
 // The timeline of a run: its faults, its outages with their causes, and its leaders. It is computed once
-// (metrics/timeline/), stored in the summary, and read by everything that reports on faults. kinds.ts exports all of it.
-// Times are ms since the start of the run.
+// (metrics/timeline/), stored in the summary, and read by everything that reports on faults. kinds.ts exports all of
+// it. Times are ms since the start of the run.
 
 import type { NodeId } from '../node/contract.ts';
 
@@ -78,7 +78,7 @@ export type TimelineOutage = {
   readonly toMs: number;
   /** false: it lasted until the end of the measure window, so its length is a lower bound. */
   readonly ended: boolean;
-  /** The index of the fault that caused it; several where they cannot be told apart, none where no fault explains it. */
+  /** The index of the fault that caused it; several where they cannot be told apart, none where none explains it. */
   readonly causes: readonly number[];
   /** It was the end of the fault that caused it, such as a heal or a restart. */
   readonly byEnd: boolean;

@@ -1,4 +1,4 @@
-// The cause that the timeline names for an outage, against the simulator's answer to "what if this fault were left out".
+// Checks the cause that the timeline names for an outage by simulating the run without that fault.
 
 import { expect, test } from 'vitest';
 import { drawPair, type Trial, tryPair } from './blame-oracle.ts';

@@ -7,8 +7,10 @@ import type { Summary, Timeline } from '../orchestrator/kinds.ts';
 import { simulatorOf } from './simulated.ts';
 
 export type Pair = { readonly setup: string; readonly faults: readonly [string, string] };
-/** cause: the index of the fault without which there is no outage; null: there is none, or no such single fault. isRight: the
- * timeline names it. blamesOther: it names the innocent fault too. */
+/**
+ * cause: the index of the fault without which there is no outage; null: there is no outage, or no such single fault.
+ * isRight: the timeline names it. blamesOther: it names the innocent fault too.
+ */
 export type Trial = {
   readonly cause: number | null;
   readonly isRight: boolean;

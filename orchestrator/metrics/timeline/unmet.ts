@@ -1,5 +1,5 @@
-// Faults that did not do what was asked: a membership change that was not made while the load ran, a new node that never
-// took part, a leadership transfer that was given up.
+// Faults that did not do what was asked: a membership change that was not made while the load ran, a new node that
+// never took part, a leadership transfer that was given up.
 
 import type { FaultInterval, SilentNode, Unmet } from '../../kinds.ts';
 import type { Leaders } from '../leaders.ts';

@@ -98,9 +98,8 @@ function withoutResult(groups: readonly RunGroup[]): readonly string[] {
   const names = invalid.map(({ label, runner }) => `${label} on ${runner}`);
   const who = names.length > ENOUGH_LABELS ? counted(names.length, 'set-up') : listed(names);
   const several = invalid.flatMap(summariesOf).length > 1;
-  return [
-    `No result for ${who}. ${several ? 'The runs are invalid; in the first,' : 'The run is invalid:'} ${because}.`,
-  ];
+  const lead = several ? 'The runs are invalid; in the first,' : 'The run is invalid:';
+  return [`No result for ${who}. ${lead} ${because}.`];
 }
 
 function failures(told: readonly Told[]): readonly string[] {
@@ -121,10 +120,10 @@ function results(told: readonly Told[]): Html {
     return others.length === 0 ? '' : ` (${others.map((other) => `${words(other)} on ${other.runner}`).join(', ')})`;
   };
   if (!told.some((group) => causedCharges(group.runs).length > 0)) {
-    const clauses = first.map(
-      (group) =>
-        html`<strong>${group.label}</strong> ${speedOf(group, runs)}${elsewhere(group, (other) => latencyOf(other, runs))}`,
-    );
+    const clauses = first.map((group) => {
+      const others = elsewhere(group, (other) => latencyOf(other, runs));
+      return html`<strong>${group.label}</strong> ${speedOf(group, runs)}${others}`;
+    });
     const isKnown = runs.some(hasFaults) && runs.every(({ timeline }) => timeline !== undefined);
     return html`${joined(clauses, '; ')}.${isKnown ? ' No fault caused an outage.' : null}`;
   }
@@ -166,7 +165,8 @@ function speedOf(group: Group, all: readonly Summary[]): string {
     spreadInWords(figures) ?? [],
     optimumMs === null || isOptimum ? [] : `optimum ${milliseconds(optimumMs)}`,
   ].flat();
-  return `commits in ${inWords(median)}${beside.length === 0 ? '' : ` (${beside.join('; ')})`}${isOptimum ? ', the optimum' : ''}`;
+  const remark = beside.length === 0 ? '' : ` (${beside.join('; ')})`;
+  return `commits in ${inWords(median)}${remark}${isOptimum ? ', the optimum' : ''}`;
 }
 
 /** For many set-ups that have no axis in common. */
