@@ -74,7 +74,7 @@ const KEYS: { readonly [path: string]: string } = {
     'nodes that wait to join, a count or a list of regions: they get the next names, and only a fault (add-node, ' +
     'replace-node, start) starts them',
   failureDetection:
-    'how long a node waits for a silent leader, the same for all protocols and systems; absent: each has its own default',
+    'how long a node waits for a silent leader, the same for all protocols and systems; absent: their defaults',
   network: 'the links between the nodes',
   'network.wan':
     'a network profile (lab wan shows them), or a file with a matrix of your own: ./my-matrix.csv or .json, ' +

@@ -22,7 +22,7 @@ const END = helpEnd(
     'lab run experiments/crash-leader.yaml --on sim,local',
     `lab run experiments/strict ${first}`,
     `lab run ${first} ${second} --wan aws-5 --fault crash:leader@10s,for=5s`,
-    `lab run ${first} ${second} --rtt 12,70,80 --loss 0.5% --drift n3=200ppm --duration 20s --repeat 10`,
+    `lab run ${first} ${second} --rtt 12,70,80 --loss 0.5% --drift n3=200ppm --repeat 10`,
     `lab run ${first} --set load.keys=2 --repeat 5 --json`,
   ],
   {

@@ -29,7 +29,7 @@ test('a run on both worlds shows how it goes, and ends with how far they agree',
   ]);
   expect(stderr).toMatch(/local raft … \d+ % \(measuring: \d+\/s, p50 [\d.]+ ms, p99 [\d.]+ ms, leader (n\d|none), /);
   // On a machine that is too busy, the run is invalid, and nothing is compared.
-  const busy = /^invalid +raft on local: (the machine was busy|the load generator|n\d|commits were quicker)/m.test(stdout);
+  const busy = /^invalid +raft on local: (the machine|the load generator|n\d|commits were quicker)/m.test(stdout);
   expect(code).toBe(busy ? 2 : 0);
   expect(stdout).toMatch(
     busy

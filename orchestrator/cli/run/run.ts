@@ -171,7 +171,7 @@ function printResults(
 ): void {
   const { groups, agreements } = saveExperiment(name, results, summaries);
   if (flags.json) printJson<'run'>({ experiment: name, summaries, groups, agreements });
-  else toStdout(`${textBelow(summaries, flags.details)}\n`);
+  else toStdout(textBelow(summaries, flags.details));
   // With --json, stdout is one document, and the rest goes to stderr.
   const beside = flags.json ? process.stderr : process.stdout;
   for (const view of views) beside.write(`${view}\n`);
