@@ -91,7 +91,7 @@ export class FetchPace {
   admit(nowMs: number): boolean {
     if (this.open !== null) {
       const timeoutMs = Math.min(MAX_TIMEOUT_MS, Math.max(this.answerMs, this.waits.timeoutMs));
-      if (nowMs < this.open.heardMs + Math.max(this.roundMs, timeoutMs)) return false;
+      if (nowMs < this.open.heardMs + Math.max(this.roundMs / 2, timeoutMs)) return false;
       this.waits.backOff();
       this.bytes = Math.max(MIN_ANSWER_BYTES, this.bytes >> 1);
     }

@@ -20,6 +20,8 @@ export class Batches {
   readonly maxBytes: number;
   /** The most commands in a batch. */
   size = MAX_PENDING;
+  /** The most bytes in a batch for now; up to maxBytes. */
+  bytes: number;
   /** Commands forwarded to this node, by the round in which it will propose them. */
   collected = new Map<number, Map<CommandId, Command>>();
 
@@ -29,6 +31,7 @@ export class Batches {
     this.chain = chain;
     this.roomBytes = env.maxMessageBytes - envelopeBytes;
     this.maxBytes = Math.min(batchBytesOf(env.options), this.roomBytes);
+    this.bytes = this.maxBytes;
   }
 
   fits(command: Command): boolean {
@@ -55,7 +58,8 @@ export class Batches {
       if (this.chain.ids.has(command.id)) continue;
       if (batch.length === this.size) break;
       bytes += this.env.sizeOf(command) + 1;
-      if (bytes > (batch.length === 0 ? this.roomBytes : this.maxBytes) + 1) return { batch, isFull: true };
+      if (bytes > (batch.length === 0 ? this.roomBytes : this.bytes) + 1)
+        return { batch, isFull: this.bytes === this.maxBytes };
       batch.push(command);
     }
     return { batch, isFull: false };

@@ -12,7 +12,7 @@ import type { Membership } from './membership.ts';
 import type { Forwarded } from './messages.ts';
 import { delayMs, sendMsOf } from './options.ts';
 import type { Rounds } from './rounds.ts';
-import { ENVELOPE_BYTES, MAX_PENDING } from './sizing.ts';
+import { DEFAULT_BATCH_BYTES, ENVELOPE_BYTES, MAX_PENDING } from './sizing.ts';
 import type { State, StickEnv } from './state.ts';
 
 /** Batches double in no less time than this: in short rounds they would outgrow a link before its queue shows it. */
@@ -24,6 +24,13 @@ const DOUBLING_MS = 200;
 const LONG_ROUND_MS = 50;
 /** Entries that occupy a limited link for longer than this are not sent twice as a precaution. */
 const SPARE_COPY_MS = 5;
+/**
+ * The backlog of a failed round must not make the next proposal huge: on a lossy link without parity frames it would
+ * never arrive, and every later leader would have to fetch it. So the batch falls to this share of its limit, two
+ * rounds of load if that is automatic, and grows slowly.
+ */
+const CAUTIOUS_SHARE = 1 / 4;
+const GROWTH = 1.125;
 /** How many rounds ahead to look for a leader that a forward can reach in time. */
 const MAX_ROUNDS_AHEAD = 16;
 /**
@@ -102,6 +109,11 @@ export class Entries {
     this.oldestBefore = oldest;
     if (isLost && this.silent.has(leader)) return;
     if (isLost && leader !== this.env.self) this.silent.add(leader);
+    const { bytes, maxBytes } = this.batches;
+    this.batches.bytes = Math.min(
+      maxBytes,
+      isLost ? Math.max(DEFAULT_BATCH_BYTES, CAUTIOUS_SHARE * maxBytes) : GROWTH * bytes,
+    );
     const { roundMs } = this.state.times;
     const least = roundMs < LONG_ROUND_MS ? 1 : roundMs;
     const grown = Math.ceil(Math.max(least, this.batches.size * (1 + Math.min(1, roundMs / DOUBLING_MS))));

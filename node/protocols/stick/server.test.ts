@@ -415,6 +415,18 @@ describe('a batch', () => {
     expect([halvings(true), halvings(false)]).toEqual([10, 3]);
   });
 
+  test('falls to a quarter of a large limit after a failed round, and grows slowly', () => {
+    const { machine, clock } = node({ self: 'n4', options: { batchBytes: 400_000 }, maxMessageBytes: 500_000 });
+    machine.commands([put('c1:1')]);
+    const bytes = [6, 7, 8].map((round) => {
+      if (round === 8) machine.state.pending.clear();
+      clock.ms = 1_000 * round;
+      machine.tick();
+      return machine.entries.batches.bytes;
+    });
+    expect(bytes).toEqual([400_000, 100_000, 112_500]);
+  });
+
   test('is not forwarded twice as a precaution if that is costly on a limited link', () => {
     const rounds = (bytesPerSecond: number) => {
       const { machine, clock, taken } = node({ self: 'n4', options: { bytesPerSecond } });
