@@ -107,7 +107,10 @@ export class Entries {
     const isLost = confirmed === this.confirmedBefore && oldest !== undefined && oldest === this.oldestBefore;
     this.confirmedBefore = confirmed;
     this.oldestBefore = oldest;
-    if (isLost && this.silent.has(leader)) return;
+    if (isLost && this.silent.has(leader)) {
+      this.batches.bytes = this.batches.maxBytes;
+      return;
+    }
     if (isLost && leader !== this.env.self) this.silent.add(leader);
     const { bytes, maxBytes } = this.batches;
     this.batches.bytes = Math.min(
