@@ -58,7 +58,7 @@ test('a node that returns over 1 Mbit/s gets one state of 100 kB in time, and th
   expect(metric('leaderChanges')).toBe(0);
 });
 
-test('a node catches up under load over a long link, where one message per round trip would be too little', async () => {
+test('a node catches up under load over a link too long for one message per round trip', async () => {
   const { events } = await simulate('', [
     'nodes: [us-east-1, us-east-1, ap-southeast-2]\nleader: n1\nnetwork: { wan: aws-21 }',
     'load: { keys: 10, value: 8000B, rate: 60/s, reads: 0%, target: leader }\nrun: { warmup: 1s, measure: 7s }',

@@ -30,6 +30,14 @@ export const PAXOS_PLANTS: readonly Plant[] = [
     to: '',
   },
   {
+    error: 'a rewritten disk loses a withdrawn ballot',
+    scenario: 'missed-leader',
+    file: '/node/protocols/paxos/acceptor.ts',
+    beyondHunts: 'the ballot may be begun again after a restart, but nothing was proposed in it',
+    from: 'this.withdrawn = this.promised;',
+    to: '',
+  },
+  {
     error: 'an acceptor accepts below its promise',
     file: '/node/protocols/paxos/acceptor.ts',
     options: { leader: 'any' },

@@ -1,6 +1,7 @@
 // Log compaction and state transfer. When the log has grown long, or after `checkpointEvery` decided slots, it is
 // replaced by the state of the state machine and the votes above it. Values before the previous checkpoint are
-// forgotten, unless a node is still catching up on them. A node that needs a forgotten value gets the whole state, in parts (kit/state-transfer.ts).
+// forgotten, unless a node is still catching up on them. A node that needs a forgotten value gets the whole state, in
+// parts (kit/state-transfer.ts).
 //
 // A promise says up to which slot its sender has forgotten the values. A candidate that knows less has to install a
 // state first: a forgotten slot looks empty in the promise, but is decided.
@@ -24,7 +25,7 @@ export type Installed = {
   readonly returns?: readonly number[];
 };
 
-/** The most bytes of values that are kept for a node that is catching up. If it falls further behind, it gets a state. */
+/** The most bytes of values that are kept for a node that is catching up. Beyond that it gets a state. */
 const MAX_KEPT_BYTES = 64 * 2 ** 20;
 /** Periods after its last request for which they are kept. */
 const KEPT_PERIODS = 20;
