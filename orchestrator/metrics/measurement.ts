@@ -86,7 +86,7 @@ export class Measurement {
     this.#audit = new Audit(plan);
     this.#retries = new Retries(plan);
     this.#rounds = new Rounds(plan);
-    this.#timeline = new TimelineBuilder(plan, this.#leaders, swap);
+    this.#timeline = new TimelineBuilder(plan, protocol, this.#leaders, swap);
     this.#silentNodes = new SilentNodes(plan, protocol);
   }
 
@@ -183,14 +183,7 @@ export class Measurement {
     const facts = factsOf(plan, this.#flushes.realMs(), certificate, this.#older);
     const silentNodes = this.#silentNodes.finish(this.#lastMs);
     const commitsMs = this.#commits.timesMs.all;
-    const timeline = this.#timeline.finish({
-      protocol: this.#protocol,
-      facts,
-      population,
-      commitsMs,
-      silentNodes,
-      window,
-    });
+    const timeline = this.#timeline.finish({ facts, population, commitsMs, silentNodes, window });
     const leader = this.#leaders.throughout(steady);
     const compared = { plan, protocol: this.#protocol, facts, leader, population, steady };
     const expected = expectedRows(compared);
@@ -202,8 +195,7 @@ export class Measurement {
     const rows = stable
       ? this.#crashes.beside(outages.rows, { plan, protocol: this.#protocol, facts, leaders: this.#leaders })
       : outages.rows;
-    const steadyState = this.#linkChanges.within(timeline.steady);
-    const latency = this.#latency(compared, expected, steadyState);
+    const latency = this.#latency(compared, expected, this.#linkChanges.within(timeline.steady));
     const commands = this.#commands.figures(windowMs / 1000);
     const audited = {
       population,

@@ -22,7 +22,6 @@ const LEAST_AFTERMATH_MS = 2_000;
 const ECHO = { withinMs: 1_500, share: 0.25 };
 
 export type Measured = {
-  readonly protocol: AnySubject;
   readonly facts: Facts;
   readonly population: Series<Outcome>;
   readonly commitsMs: Series<number>;
@@ -33,14 +32,16 @@ export type Measured = {
 export class TimelineBuilder {
   readonly faults = new FaultLog();
   readonly #plan: Plan;
+  readonly #protocol: AnySubject;
   readonly #leaders: Leaders;
   readonly #impairments: Impairments;
   /** The second half of the warm-up, which is all there is to compare with for a fault that begins with the window. */
   readonly #warmup: Commands;
   #lastMs = 0;
 
-  constructor(plan: Plan, leaders: Leaders, swap?: Swap) {
+  constructor(plan: Plan, protocol: AnySubject, leaders: Leaders, swap?: Swap) {
     this.#plan = plan;
+    this.#protocol = protocol;
     this.#leaders = leaders;
     this.#impairments = new Impairments(plan, leaders);
     this.#warmup = new Commands({ ...plan, warmupMs: plan.warmupMs / 2, measureMs: plan.warmupMs / 2 }, swap);
@@ -54,7 +55,8 @@ export class TimelineBuilder {
   }
 
   finish(measured: Measured): Timeline {
-    const { protocol, facts, window, silentNodes } = measured;
+    const { facts, window, silentNodes } = measured;
+    const protocol = this.#protocol;
     const { options } = this.#plan;
     const [leaders, impairments] = [this.#leaders, this.#impairments];
     const leadership = protocol.leadership?.(options) ?? 'stable';

@@ -23,8 +23,8 @@ export type Charge = {
   readonly times: number;
 };
 
-function keyOf({ causes, contributing, byEnd }: TimelineOutage): string {
-  return JSON.stringify([causes.toSorted((a, b) => a - b), contributing.toSorted((a, b) => a - b), byEnd]);
+function keyOf({ causes, contributing }: TimelineOutage): string {
+  return JSON.stringify([causes.toSorted((a, b) => a - b), contributing.toSorted((a, b) => a - b)]);
 }
 
 /** The worst first. Outages that no fault explains have no causes. */
@@ -59,8 +59,8 @@ export function lengthInWords(
   runs: readonly Summary[],
   remarks: readonly string[],
 ): string {
-  const often = times > 1 ? `${times === 2 ? 'twice' : `${times} times`}, at worst ` : '';
-  return `${often}for ${medianInWords(figures, remarks)}${inRuns(figures.length, runs)}`;
+  const lead = times > 1 ? `${times === 2 ? 'twice' : `${times} times`}, up to` : 'for';
+  return `${lead} ${medianInWords(figures, remarks)}${inRuns(figures.length, runs)}`;
 }
 
 /** What an outage should be read against: the election timeout or the round, the normal gap, and chance. */

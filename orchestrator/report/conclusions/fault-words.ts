@@ -61,7 +61,9 @@ function plainName(runs: readonly Summary[], index: number): string {
 /** The subject of a sentence such as '… stopped it'. */
 export function causeInWords(runs: readonly Summary[], { causes, contributing, byEnd }: TimelineOutage): string {
   const names = (indexes: readonly number[]) => listed(indexes.map((index) => faultName(runs, index)));
-  const cause = `${byEnd && causes.length === 1 ? 'the end of ' : ''}${names(causes)}`;
+  const isRestart = ['crash', 'stop', 'wipe'].includes(faultsOf(runs, causes[0] ?? -1)[0]?.name ?? '');
+  const part = !byEnd || causes.length > 1 ? '' : isRestart ? 'the restart after ' : 'the end of ';
+  const cause = `${part}${names(causes)}`;
   const together = causes.length > 1 ? `${cause} together` : cause;
   return contributing.length === 0 ? together : `${together}, on top of ${names(contributing)},`;
 }
