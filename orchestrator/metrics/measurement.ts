@@ -46,6 +46,16 @@ import { SilentNodes } from './silent-nodes.ts';
 import { TimelineBuilder, timelineFigures } from './timeline/timeline.ts';
 import { isRealTime, type Validity, validityOf } from './validity.ts';
 
+type Measured = Pick<
+  Summary,
+  'metrics' | 'regions' | 'phases' | 'expected' | 'normalExpected' | 'leader' | 'outages' | 'certificate' | 'machines'
+> &
+  Validity & {
+    readonly silentNodes: readonly SilentNode[];
+    readonly timeline: Timeline;
+    readonly attribution: AttributionSummary | null;
+  };
+
 export class Measurement {
   readonly #plan: Plan;
   readonly #protocol: AnySubject;
@@ -163,15 +173,7 @@ export class Measurement {
     if (event.type === 'reply' && event.reply.outcome === 'ok' && !this.#readsBack) this.#commits.answered(event.atMs);
   }
 
-  finish(partial: boolean): Pick<
-    Summary,
-    'metrics' | 'regions' | 'phases' | 'expected' | 'normalExpected' | 'leader' | 'outages' | 'certificate' | 'machines'
-  > &
-    Validity & {
-      readonly silentNodes: readonly SilentNode[];
-      readonly timeline: Timeline;
-      readonly attribution: AttributionSummary | null;
-    } {
+  finish(partial: boolean): Measured {
     const plan = this.#plan;
     const window = this.#window(partial);
     const windowMs = window.toMs - window.fromMs;
