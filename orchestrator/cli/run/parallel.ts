@@ -9,6 +9,7 @@ import { memoryBytes, processesFor } from '../../runners/processes/workers.ts';
 import { copyRun } from '../../runners/sinks/open.ts';
 import type { Report } from '../shared/progress.ts';
 import { type Lane, SimulationThread } from './lanes.ts';
+import { PlanQueue } from './plan-queue.ts';
 import { type PlanSetting, type Ran, runFolder, runPlan, warnOnce } from './run-plan.ts';
 
 export type ParallelSetting = PlanSetting & {
@@ -41,150 +42,114 @@ export async function simulateAll(
   report: Report,
   { threads, aloneMs, isMemoryShort }: Resources = resourcesFor(plans.length),
 ): Promise<void> {
-  const { results, plugins, sinks, stop } = setting;
-  const environment =
-    sinks.length === 0 ? setting.environment : { ...setting.environment, sinks: sinks.map(({ name }) => name) };
-  const queue = new PlanQueue(plans);
-  const isStopped = (index: number) => stop.requested || index > queue.failedAt;
-  const folderOf = (index: number) => runFolder(results, plans[index] as Plan);
-  const remove = (index: number) => rmSync(folderOf(index), { recursive: true, force: true });
-  const work = async (lane: Lane, between?: () => Promise<void>): Promise<void> => {
-    for (let index; !stop.requested && (index = queue.take()) !== undefined; await between?.()) {
-      const taken = index;
-      try {
-        const watch = { isStopped: () => isStopped(taken), progress: (share: number) => queue.advance(taken, share) };
-        const ran = await lane(plans[taken] as Plan, watch);
-        if (ran === null) {
-          remove(taken);
-          return queue.putBack(taken);
-        }
-        queue.end(taken, ran);
-      } catch (error) {
-        queue.fail(taken, error);
-      }
-    }
-  };
-  let madeSeconds = Date.now() / 1000;
-  const deliver = async (ended: Iterable<Ran>): Promise<void> => {
-    for (const { record } of ended) {
-      const { summary } = record;
-      const folder = runFolder(results, summary.plan);
-      // Commands that read results order the runs by this time.
-      madeSeconds += 1e-5;
-      utimesSync(join(folder, 'plan.json'), madeSeconds, madeSeconds);
-      keep({ record, views: await copyRun(sinks, summary, folder, warnOnce) });
-    }
-  };
-  const here: Lane = (plan, watch) => {
-    const own = {
-      get requested() {
-        return watch.isStopped();
-      },
-    };
-    return runPlan(plan, runner, { ...setting, environment, sinks: [], stop: own }, (_, share) =>
-      watch.progress(share),
-    );
-  };
-
-  const others: SimulationThread[] = [];
-  const working = new Set<Promise<void>>();
-  const start = (): void => {
-    for (let count = Math.min(threads - 1, queue.waiting); count > 0; count--) {
-      const thread = SimulationThread.take(plugins, setting);
-      others.push(thread);
-      void thread.ready.then(() => {
-        if (!others.includes(thread)) return;
-        const done = work((plan, watch) => thread.run({ plan, results, environment }, watch));
-        working.add(done);
-        void done.then(() => working.delete(done));
-      });
-    }
-  };
-  const starting = setTimeout(start, SimulationThread.hasIdle() ? 0 : aloneMs);
+  const batch = new Batch(plans, setting, keep);
+  const { queue } = batch;
+  const starting = setTimeout(() => batch.addThreads(threads - 1), SimulationThread.hasIdle() ? 0 : aloneMs);
   const ticking = setInterval(() => {
     report(`${queue.ended} of ${plans.length} runs`, queue.share);
-    if (others.length > 0 && isMemoryShort()) others.pop()?.end();
+    if (isMemoryShort()) batch.threads.pop()?.end();
   }, TICK_MS);
   try {
-    do {
-      if (working.size > 0 && (queue.waiting === 0 || stop.requested)) await Promise.race(working);
-      await work(here, () => deliver(queue.inOrder()));
-      await deliver(queue.inOrder());
-    } while (working.size > 0 || (queue.waiting > 0 && !stop.requested));
-    await deliver(queue.rest());
+    await batch.run(runner);
   } finally {
     clearTimeout(starting);
     clearInterval(ticking);
-    for (const thread of others.splice(0)) thread.release();
+    for (const thread of batch.threads.splice(0)) thread.release();
   }
-  if (queue.failedAt === Infinity) return;
-  for (let index = queue.failedAt + 1; index < plans.length; index++) remove(index);
-  throw queue.error;
 }
 
-/** Which plans wait, run and have ended, by their index. */
-class PlanQueue {
-  /** The first plan that failed. Those after it do not count. */
-  failedAt = Infinity;
-  error: unknown;
-  ended = 0;
+class Batch {
+  readonly queue: PlanQueue;
+  /** Those besides this one. */
+  readonly threads: SimulationThread[] = [];
   readonly #plans: readonly Plan[];
-  #waiting: number[];
-  /** How much of each running plan is done. */
-  readonly #shares = new Map<number, number>();
-  readonly #results = new Map<number, Ran>();
-  #delivered = 0;
+  readonly #setting: ParallelSetting;
+  readonly #keep: (ran: Ran) => void;
+  readonly #working = new Set<Promise<void>>();
+  #madeSeconds = Date.now() / 1000;
 
-  constructor(plans: readonly Plan[]) {
+  constructor(plans: readonly Plan[], setting: ParallelSetting, keep: (ran: Ran) => void) {
+    const sinks = setting.sinks.map(({ name }) => name);
+    this.queue = new PlanQueue(plans);
     this.#plans = plans;
-    this.#waiting = [...plans.keys()];
+    this.#setting = sinks.length === 0 ? setting : { ...setting, environment: { ...setting.environment, sinks } };
+    this.#keep = keep;
   }
 
-  get waiting(): number {
-    return this.#waiting.length;
+  /** Works in this thread until all threads are done. */
+  async run(runner: Runner): Promise<void> {
+    const { queue } = this;
+    const here: Lane = (plan, { isStopped, progress }) => {
+      const stop = {
+        get requested() {
+          return isStopped();
+        },
+      };
+      return runPlan(plan, runner, { ...this.#setting, sinks: [], stop }, (_, share) => progress(share));
+    };
+    const hasWork = () => queue.waiting > 0 && !this.#setting.stop.requested;
+    while (hasWork() || this.#working.size > 0) {
+      await (hasWork() ? this.#runNext(here) : Promise.race(this.#working));
+      await this.#deliver(queue.inOrder());
+    }
+    await this.#deliver(queue.rest());
+    if (queue.failedAt === Infinity) return;
+    for (const plan of this.#plans.slice(queue.failedAt + 1)) this.#remove(plan);
+    throw queue.error;
   }
 
-  get share(): number {
-    return [...this.#shares.values()].reduce((sum, share) => sum + share, this.ended) / this.#plans.length;
+  addThreads(most: number): void {
+    for (let count = Math.min(most, this.queue.waiting); count > 0; count--) {
+      const thread = SimulationThread.take(this.#setting.plugins, this.#setting);
+      this.threads.push(thread);
+      void thread.ready.then(() => {
+        const done = this.#workIn(thread).finally(() => this.#working.delete(done));
+        this.#working.add(done);
+      });
+    }
   }
 
-  take(): number | undefined {
-    return this.#waiting.shift();
+  async #workIn(thread: SimulationThread): Promise<void> {
+    const { results, environment } = this.#setting;
+    const lane: Lane = (plan, watch) => thread.run({ plan, results, environment }, watch);
+    for (let goesOn = true; goesOn && this.threads.includes(thread);) goesOn = await this.#runNext(lane);
   }
 
-  putBack(index: number): void {
-    this.#shares.delete(index);
-    if (index < this.failedAt) this.#waiting = [index, ...this.#waiting].sort((a, b) => a - b);
+  /** Returns false when nothing is left for this lane to do. */
+  async #runNext(lane: Lane): Promise<boolean> {
+    const { queue } = this;
+    const { stop } = this.#setting;
+    const index = stop.requested ? undefined : queue.take();
+    if (index === undefined) return false;
+    const plan = this.#plans[index] as Plan;
+    try {
+      const ran = await lane(plan, {
+        isStopped: () => stop.requested || index > queue.failedAt,
+        progress: (share) => queue.advance(index, share),
+      });
+      if (ran === null) {
+        this.#remove(plan);
+        queue.putBack(index);
+        return false;
+      }
+      queue.end(index, ran);
+    } catch (error) {
+      queue.fail(index, error);
+    }
+    return true;
   }
 
-  advance(index: number, share: number): void {
-    this.#shares.set(index, share);
+  async #deliver(ended: Iterable<Ran>): Promise<void> {
+    for (const { record } of ended) {
+      const folder = runFolder(this.#setting.results, record.summary.plan);
+      // Commands that read results order the runs by this time.
+      this.#madeSeconds += 1e-5;
+      utimesSync(join(folder, 'plan.json'), this.#madeSeconds, this.#madeSeconds);
+      this.#keep({ record, views: await copyRun(this.#setting.sinks, record.summary, folder, warnOnce) });
+    }
   }
 
-  end(index: number, ran: Ran): void {
-    this.#shares.delete(index);
-    this.#results.set(index, ran);
-    this.ended++;
-  }
-
-  fail(index: number, error: unknown): void {
-    this.#shares.delete(index);
-    if (index > this.failedAt) return;
-    this.failedAt = index;
-    this.error = error;
-    this.#waiting = this.#waiting.filter((each) => each < index);
-  }
-
-  /** The new results up to the first plan that has none yet. */
-  *inOrder(): Generator<Ran> {
-    for (let ran; (ran = this.#results.get(this.#delivered)) !== undefined; yield ran) this.#delivered++;
-  }
-
-  /** Those behind a plan that Ctrl-C kept from running again. */
-  rest(): readonly Ran[] {
-    return [...this.#results]
-      .filter(([index]) => index >= this.#delivered && index < this.failedAt)
-      .sort(([a], [b]) => a - b)
-      .map(([, ran]) => ran);
+  #remove(plan: Plan): void {
+    rmSync(runFolder(this.#setting.results, plan), { recursive: true, force: true });
   }
 }
