@@ -7,7 +7,6 @@ import { isFields } from '../../node/kit/shape.ts';
 import { didYouMean } from '../format/suggest.ts';
 import { type Range, shown } from '../units.ts';
 import { type ExperimentDocument, fail, type Path } from './document.ts';
-import type { Environment } from './environment.ts';
 import type { ExperimentShape } from './schema.ts';
 
 type Clocks = ExperimentShape['clocks'];
@@ -101,7 +100,7 @@ function ntpOf(ntp: Clock['ntp']): ClockSpec['ntp'] {
   };
 }
 
-export function clocksOf({ nodes, clocks }: Environment, seed: string): readonly ClockSpec[] {
+export function clocksOf(nodes: readonly Node[], clocks: readonly Clock[], seed: string): readonly ClockSpec[] {
   return clocks.map(({ offset, drift, ntp }, index) => {
     const id = nodes[index]?.id ?? '';
     return {

@@ -9,10 +9,14 @@ import { bitrate, percent, readDuration, shown } from '../units.ts';
 import type { Quantity } from '../units.ts';
 import { fail } from './document.ts';
 import type { ExperimentDocument } from './document.ts';
-import type { ExperimentShape } from './schema.ts';
 
-type Network = ExperimentShape['network'];
-type Placement = Pick<ExperimentShape, 'nodes' | 'spares'>;
+type Network = z.output<z.ZodObject<typeof CONDITIONS_SHAPE>> & {
+  readonly wan: string;
+  readonly scale: number;
+  readonly links: object;
+};
+/** Each is a count, or a list of regions. */
+type Placement = { readonly [key in 'nodes' | 'spares']: number | readonly string[] };
 
 const MAX_MS = 60_000;
 const PAIR_ORDER = 'n1-n2, n1-n3, n2-n3, n1-n4, …';

@@ -209,6 +209,29 @@ function faultsOf(
   return scheduleOf(settings.faults, context, { ...resolved, label, system, isShaped }, seed);
 }
 
+/** All but those of the faults. */
+function warningsOf(
+  choice: Choice,
+  resolved: ResolvedOptions,
+  environment: Environment,
+  load: Plan['load'],
+  request: PlanRequest,
+): readonly string[] {
+  const { system } = choice;
+  const { settings, unapplied } = environment;
+  const { runner, shaper } = request;
+  return [
+    ...environment.remarks,
+    ...warningsOfLimits(settings, request),
+    ...(isShapedFor(system, request) || shaper === UNSHAPED ? [] : [UNDELAYED]),
+    ...(unapplied?.includes('clocks') === true ? [TRUE_TIME] : []),
+    ...(resolved.ignoresDetection ? [OWN_TIMEOUTS] : []),
+    ...(system === undefined ? [] : notInjected(system, environment, runner)),
+    ...warningsOfLoad(load, choice),
+    ...resolved.warnings,
+  ];
+}
+
 function planOf(
   choice: Choice,
   resolved: ResolvedOptions,
@@ -222,7 +245,7 @@ function planOf(
   const { runner, shaper, time } = request;
   const { schedule, warnings } = faultsOf(choice, resolved, environment, run, experiment.registry);
   const { system } = choice;
-  const clocks = clocksOf(environment, seed);
+  const clocks = clocksOf(nodes, environment.clocks, seed);
   const unapplied = [...(environment.unapplied ?? []), ...(resolved.ignoresDetection ? [DETECTION] : [])];
   const peak = peakFactor(schedule);
   const load = loadOf(environment, peak);
@@ -271,17 +294,7 @@ function planOf(
     thresholds: thresholdsFor(settings.thresholds, choice.label),
     ...predictionsFor(settings.predictions, choice.label),
     ...(unapplied.length === 0 ? {} : { unapplied }),
-    warnings: [
-      ...environment.remarks,
-      ...warningsOfLimits(settings, request),
-      ...(isShapedFor(system, request) || shaper === UNSHAPED ? [] : [UNDELAYED]),
-      ...(unapplied.includes('clocks') ? [TRUE_TIME] : []),
-      ...(resolved.ignoresDetection ? [OWN_TIMEOUTS] : []),
-      ...(system === undefined ? [] : notInjected(system, environment, runner)),
-      ...warningsOfLoad(load, choice),
-      ...resolved.warnings,
-      ...warnings,
-    ],
+    warnings: [...warningsOf(choice, resolved, environment, load, request), ...warnings],
   };
 }
 /**
