@@ -384,6 +384,7 @@ export const STYLE = css`
     h1 { margin-bottom: 6px; font-size: 13px; }
     .headline { font-size: 18px; line-height: 1.36; margin-bottom: 6px; }
     .trust { font-size: 13px; margin-bottom: 12px; line-height: 1.4; }
+    .findings { font-size: 13px; line-height: 1.35; margin: 0 0 6px; }
     section { margin-top: 34px; }
     .overview, .overview tbody { display: block; }
     .overview thead { display: none; }
@@ -391,7 +392,7 @@ export const STYLE = css`
       display: grid;
       grid-template-columns: repeat(4, 1fr);
       gap: 0 8px;
-      padding: 8px 12px 9px;
+      padding: 6px 12px 7px;
       border-bottom: 1px solid var(--rule);
     }
     .overview tbody tr:last-child { border-bottom: 0; }
