@@ -33,7 +33,7 @@ export function zipf(exponent: number): Ranks {
 /** The name of YCSB's default distribution. */
 export const YCSB = 'ycsb';
 const YCSB_ITEMS = 10_000_000_000;
-export const YCSB_ZIPF = zipf(0.99);
+const YCSB_ZIPF = zipf(0.99);
 
 /** YCSB's scrambled Zipfian: a rank among 10^10 items, hashed into the keys by 64-bit FNV-1a. */
 const scrambled: Ranks = (count, random) => {

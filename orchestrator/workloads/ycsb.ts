@@ -4,12 +4,13 @@
 import { z } from 'zod';
 import type { KeyOperation } from '../../node/contract.ts';
 import type { Workload } from '../kinds.ts';
-import { countOf, keysSchemaWith, rankDraws, YCSB, YCSB_ZIPF } from './keys.ts';
+import { countOf, keysSchemaWith, rankDraws, YCSB, zipf } from './keys.ts';
 import { registerModel } from './register-model.ts';
 import { sizesSchema, valueDraws } from './values.ts';
 
 const READS_PCT = { A: 50, B: 95, C: 100, D: 95, E: 95, F: 50 };
 const LONGEST_SCAN = 100;
+const UNSCRAMBLED = zipf(0.99);
 
 const params = z.strictObject({
   mix: z.enum(['A', 'B', 'C', 'D', 'E', 'F']).default('A'),
@@ -28,7 +29,7 @@ function* operations(
 ): Generator<KeyOperation, never> {
   const isYcsb = typeof keys !== 'number' && keys.distribution === YCSB;
   // D reads the latest records, by an unscrambled Zipfian.
-  const rank = rankDraws(isYcsb && mix === 'D' ? keys.count : keys, random, YCSB_ZIPF);
+  const rank = rankDraws(isYcsb && mix === 'D' ? keys.count : keys, random, UNSCRAMBLED);
   const valueOf = valueDraws(value, random);
   const common = countOf(keys);
   /** The records that this session knows, oldest first: the common ones, then those that it has inserted. */
