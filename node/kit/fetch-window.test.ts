@@ -55,6 +55,8 @@ test.each<Path>([
   { kilobytes: 3000, kbit: 10_000, roundTripMs: 0.1 },
   { kilobytes: 300, kbit: 1000, roundTripMs: 200 },
   { kilobytes: 1000, kbit: 10_000, roundTripMs: 200 },
+  { kilobytes: 800, kbit: 100_000, roundTripMs: 70 },
+  { kilobytes: 800, kbit: 20_000, roundTripMs: 70 },
   { kilobytes: 2000, kbit: 5000, roundTripMs: 600 },
   { kilobytes: 2000, kbit: 10_000, roundTripMs: 80, jitterMs: 20 },
   { kilobytes: 2000, kbit: 10_000, roundTripMs: 80, loss: 0.03 },

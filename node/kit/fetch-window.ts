@@ -14,6 +14,12 @@ const FIRST_WINDOW = 2;
 const MIN_QUEUE_MS = 25;
 /** Slow start sees a queue one round trip late, so on short links it ends at a shorter one. */
 const SLOW_START_QUEUE_MS = 8;
+/**
+ * Slow start leaps with parts that queued for less than this share of a round trip. Only that share of a full window
+ * can, so the first part that queues for longer shows that the window is about full.
+ */
+const IDLE_QUEUE = 1 / 16;
+const IDLE_GROWTH = 15;
 const MAX_TIMEOUT_MS = 2000;
 /** Requests are sent for this share of the window at a time. */
 const BATCHES = 8;
@@ -27,8 +33,9 @@ export class FetchWindow {
   readonly lost = new Set<number>();
   readonly roundTrip = new RoundTrip(0, MAX_TIMEOUT_MS);
   size = FIRST_WINDOW;
-  /** Below this size the window triples with each round trip. */
+  /** Below this size the window at least triples with each round trip. */
   slowStartUntil = MAX_WINDOW;
+  hasLeapt = false;
   /** The next part that was never requested. Part 0 comes unasked. */
   next = 1;
 
@@ -84,11 +91,16 @@ export class FetchWindow {
   }
 
   #measured(tookMs: number): void {
+    const isFirst = this.roundTrip.smoothedMs === null;
     this.roundTrip.sample(tookMs);
     const { minMs } = this.roundTrip;
     const aimMs = minMs + Math.max(MIN_QUEUE_MS, minMs / 2);
     if (tookMs > minMs + Math.max(SLOW_START_QUEUE_MS, minMs / 2)) this.slowStartUntil = 0;
-    this.#resize(this.size < this.slowStartUntil ? 2 : Math.min(1, aimMs / tookMs - 1));
+    const isIdle = !isFirst && tookMs - minMs < minMs * IDLE_QUEUE;
+    if (this.hasLeapt && !isIdle) this.slowStartUntil = 0;
+    this.hasLeapt ||= isIdle;
+    const growth = isIdle ? IDLE_GROWTH : 2;
+    this.#resize(this.size < this.slowStartUntil ? growth : Math.min(1, aimMs / tookMs - 1));
   }
 
   #resize(by: number): void {
