@@ -176,7 +176,7 @@ export const YASP_PLANTS: readonly Plant[] = [
   },
   {
     error: 'a leader that leads again takes values of its earlier round for proposed',
-    scenario: 'play',
+    scenario: 'leads-again',
     file: '/node/protocols/yasp/safe/leader-handler.ts',
     from: 'this.flights.clear();',
     to: '',

@@ -5,7 +5,7 @@ import type { Command, CommandId, Env, NodeId } from '../../../contract.ts';
 import type { Flights } from '../../../kit/flights.ts';
 import { reportLimit } from '../../../kit/limits.ts';
 import { pagesOf } from '../../../kit/pages.ts';
-import { intervalOf, type Options, windowOf } from '../options.ts';
+import { intervalOf, type Options, timeoutOf, windowOf } from '../options.ts';
 import { type Entry, fits, type Message, type Value } from './messages.ts';
 import { newFlights, TICKS } from './timing.ts';
 
@@ -22,6 +22,8 @@ export class Forwarder {
   /** What is known about the way to each leader, and the current one's. */
   readonly links = new Map<NodeId, Flights<CommandId>>();
   flights: Flights<CommandId> | null = null;
+  /** Since when commands wait because the leader has enough. */
+  limitedSinceMs: number | null = null;
 
   constructor(env: Env<Message, Entry, Options>, pending: Map<CommandId, Command>) {
     this.env = env;
@@ -57,6 +59,7 @@ export class Forwarder {
 
   /** New commands are limited, because they are sent again to each new leader, and would fill a slow link. */
   forward(leader: NodeId): void {
+    if (this.unsent.length === 0) this.limitedSinceMs = null;
     if (this.flights === null && this.unsent.length === 0) return;
     const { options, maxMessageBytes } = this.env;
     const flights = (this.flights ??= this.links.get(leader) ?? newFlights(options, TICKS));
@@ -68,7 +71,10 @@ export class Forwarder {
     const lost = flights.takeLost(nowMs).flatMap((id) => this.pending.get(id) ?? []);
     const interval = intervalOf(options);
     const fresh = this.taken(interval || Math.max(MAX_FORWARDED, windowOf(options)));
-    if (this.unsent.length > 0) reportLimit(this.env, interval === 0 ? 'window' : 'interval');
+    this.limitedSinceMs = this.unsent.length === 0 ? null : (this.limitedSinceMs ?? nowMs);
+    // A shorter backlog follows on any stall.
+    if (nowMs - (this.limitedSinceMs ?? nowMs) > timeoutOf(options))
+      reportLimit(this.env, interval === 0 ? 'window' : 'interval');
     for (const { id } of lost) flights.sent(id, nowMs, 'repeated');
     for (const { id } of fresh) flights.sent(id, nowMs);
     for (const commands of pagesOf([probed, lost, fresh].flat(), maxMessageBytes))

@@ -61,6 +61,8 @@ export class LeaderHandler {
   /** Whether the round's time is over, so that it gets no new slots. */
   closing = false;
   announcedTo = 0;
+  /** Whether this node's last round left enough commands to fill another. */
+  wasBacklogged = false;
 
   constructor(env: Env<Message, Entry, Options>, consensus: ConsensusHandler, follower: FollowerHandler) {
     this.env = env;
@@ -233,8 +235,11 @@ export class LeaderHandler {
   onNothingInFlight(): void {
     this.env.clearTimer('quorum');
     if ((this.isFull && this.env.options.dataSize === null) || this.closing) this.endCause = 'round end';
-    // Some commands always wait for the next round. These would fill it.
-    if (this.isFull && this.queue.size >= this.seq) reportLimit(this.env, 'interval');
+    if (!this.isFull || this.endCause === null) return;
+    // Some commands always wait for the next round, and many do after a stall. The limit binds only if that lasts.
+    const isBacklogged = this.queue.size >= this.seq;
+    if (isBacklogged && this.wasBacklogged) reportLimit(this.env, 'interval');
+    this.wasBacklogged = isBacklogged;
   }
 
   taken(next: () => Value | null): readonly Value[] {
