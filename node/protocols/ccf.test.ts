@@ -46,7 +46,7 @@ faults: [{ at: 0s, partition: n3 | n1 n2, for: 5s }]`,
   expect(metric('behind')).toBeLessThan(30);
 });
 
-test('a backup that has lost only its link to the primary does not depose it, unless leaderStickiness is off', async () => {
+test('a backup cut off from the primary does not depose it, unless leaderStickiness is off', async () => {
   const changesWith = async (options: string) => {
     const text = `nodes: 3\nload: { rate: 1/s, target: leader }\nrun: { warmup: 1s, measure: 8s }
 faults: [{ at: 0.2s, partition: n1 | n3, for: 7s }]`;

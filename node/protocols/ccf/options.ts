@@ -13,9 +13,9 @@ export type Options = {
    */
   readonly 'consensus.message_timeout': number | 'auto';
   /**
-   * A node campaigns when it has heard nothing of a primary for between half and the whole of this time. 'auto' is twice
-   * the experiment's failure detection time; without one, ten message timeouts, or ten of the plan's largest round
-   * trips where those take longer. CCF's own default is 5s.
+   * A node campaigns when it has heard nothing of a primary for between half and the whole of this time. 'auto' is
+   * twice the experiment's failure detection time; without one, ten message timeouts, or ten of the plan's largest
+   * round trips where those take longer. CCF's own default is 5s.
    */
   readonly 'consensus.election_timeout': number | 'auto';
   /** The primary refuses commands while so many are not committed. */

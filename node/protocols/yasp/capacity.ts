@@ -82,9 +82,10 @@ export function checkLiteralCapacity(
   const capacity = (1000 * slots) / timeoutMs;
   if (rate > MAX_UTILIZATION * capacity) {
     const isInterval = slots === interval;
+    const limit = isInterval ? `fills ${interval} slots in each round of ${timeoutMs} ms` : 'has one slot in flight';
     problems.warn(
       isInterval ? 'interval' : 'variant',
-      `literal ${isInterval ? `fills ${interval} slots in each round of ${timeoutMs} ms` : 'has one slot in flight'}, ` +
+      `literal ${limit}, ` +
         `so it commits about ${rounded(capacity)} commands/s at most on this network, and the load is ${rate}/s: ` +
         `expect errors; ${isInterval ? 'raise it' : 'lower the rate'}, or use variant: safe`,
     );

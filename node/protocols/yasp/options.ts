@@ -22,7 +22,7 @@ export type Options = {
    * original's 100, which `safe` raises if the load needs more.
    */
   readonly interval: number | 'auto';
-  /** For `safe`: the most slots proposed and not yet chosen. 'auto' is 64, or what the load needs. The original has 1. */
+  /** For `safe`: the most slots proposed and not yet chosen. 'auto' is 64, or what the load needs. */
   readonly window: number | 'auto';
   /** For `safe`: whom a leader asks first, `all` or a `quorum` of itself and the ranks below it (thrifty). */
   readonly bcpeers: string;

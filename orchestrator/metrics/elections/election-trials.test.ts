@@ -129,3 +129,11 @@ describe('a single election', () => {
     expect(() => elections({ ...ONGARO, live: 2 }, 1, '1')).toThrow('2 of 5 servers');
   });
 });
+
+test('where nodes refuse until their own timeout, the election waits for the third of four timeouts', () => {
+  const near = { ...ONGARO, oneWayMs: 0.01, ageMs: 0, preVote: true };
+  const sticky = { ...near, sticky: true };
+  expect(figures(near, 4_000).mean / (300 + 300 / 5)).toBeCloseTo(1, 1);
+  expect(figures(sticky, 4_000).mean / (300 + (3 * 300) / 5)).toBeCloseTo(1, 1);
+  expect(closedFormMs(sticky)).toBeNull();
+});

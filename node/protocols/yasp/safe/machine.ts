@@ -203,7 +203,7 @@ export class SafeMachine implements Machine<Json, Entry> {
     } else this.awaitLeader();
   }
 
-  /** Goes to the round after one that has ended. A node that is far behind passes its turn, or all would wait for it. */
+  /** Goes to the next round. A node that is far behind passes its turn, or all would wait for it. */
   onRoundEnd({ round, committed }: Commit): void {
     // This node may already have heard the leader of a later round.
     const next = Math.max(round + 1, this.consensus.round);
