@@ -28,7 +28,7 @@ function keyOf({ causes, contributing }: TimelineOutage): string {
 }
 
 /** The worst first. Outages that no fault explains have no causes. */
-export function chargesOf(runs: readonly Summary[]): readonly Charge[] {
+function chargesOf(runs: readonly Summary[]): readonly Charge[] {
   const all = runs.map(({ timeline }) => timeline?.outages ?? []);
   const totalMs = ({ figures }: Charge) => figures.reduce((sum, { value }) => sum + (value ?? 0), 0);
   return [...new Set(all.flat().map(keyOf))]
