@@ -4,6 +4,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { reportRuns } from '../../../test/report-runs.ts';
 import { duration } from '../../format/figures.ts';
+import { regionRowsOf } from '../../format/latency-metrics.ts';
 import { linearScale, logScale } from '../charts/scale.ts';
 import { html } from '../html/html.ts';
 import { bucketsOf, outline } from '../record/buckets.ts';
@@ -225,7 +226,7 @@ test('the closed form is drawn where it is the one that the run was judged by, e
   const other = await reportRuns(CRASH, 1, {
     summary: (summary) => ({
       ...summary,
-      expected: summary.expected.map((row) => ({ ...row, expectedP50Ms: row.expectedP50Ms + 1 })),
+      normalExpected: regionRowsOf(summary).map((row) => ({ ...row, expectedP50Ms: row.expectedP50Ms + 1 })),
     }),
   });
   expect(other.map(({ closedForm }) => closedForm)).toEqual([null, null]);
