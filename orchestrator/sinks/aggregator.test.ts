@@ -264,6 +264,7 @@ test('a run that is no baseline is doubtful, not ok; its doubts stand behind a w
     invalid: [],
     verdicts: [],
     baseline: { fit: false, because: ['n1 was busy'] },
+    reasons: [{ code: 'machine-busy', effect: 'noisy', text: 'n1 was busy', data: {} }],
   };
   const said = (summary: Summary) => named(pointsOf([], { summary }), 'run')[0]?.fields;
   expect(said(counts)).toMatchObject({ verdict: 'doubtful', because: 'n1 was busy' });
@@ -271,7 +272,7 @@ test('a run that is no baseline is doubtful, not ok; its doubts stand behind a w
     verdict: 'invalid',
     because: 'no load; n1 was busy',
   });
-  expect(said({ ...counts, baseline: { fit: true, because: [] } })).toMatchObject({ verdict: 'ok' });
+  expect(said({ ...counts, baseline: { fit: true, because: [] }, reasons: [] })).toMatchObject({ verdict: 'ok' });
 });
 
 test('links are those of 32 rows; what is left out is counted', () => {
