@@ -16,7 +16,10 @@ function opened(atFollower: 'redirect' | 'forward' = 'redirect') {
     { self: 'n1', atFollower } as ReplicaConfig,
     {
       reply: (id, reply) => told.push(`${id} ${reply.outcome}${reply.outcome === 'fail' ? `: ${reply.reason}` : ''}`),
-    } as Pick<Ports, 'reply'> as Ports,
+      now: () => 0,
+      setTimer: () => undefined,
+      clearTimer: () => undefined,
+    } as Pick<Ports, 'reply' | 'now' | 'setTimer' | 'clearTimer'> as Ports,
     { sendOwn: () => undefined } as unknown as Outbox,
   );
   const refuse = (id: string, leader?: NodeId) => clients.rejected(id, 'not-leader', leader);
