@@ -107,13 +107,22 @@ describe('the parts of a commit', () => {
 });
 
 test('the path of a command that was asked again at several nodes has no gap and no overlap', async () => {
-  const { rows, commits } = attributed(await run(WAN.replace('aws-5', 'geo-satellite')));
+  const { rows, commits } = attributed(
+    await run(WAN.replace('aws-5', 'geo-satellite').replace('rate:', 'retry: 1250ms, rate:')),
+  );
   expect(rows.reduce((sum, row) => sum + row.parts.retry + row.parts.resend, 0)).toBeGreaterThan(0);
   for (const row of rows) expect(Math.abs(row.residualMs)).toBeLessThan(0.001);
   for (const { segments } of commits)
     segments.slice(1).forEach(({ fromMs }, index) => {
       expect(fromMs).toBeCloseTo((segments[index] as { toMs: number }).toMs, 6);
     });
+});
+
+test('the wait for the resend of a lost forward is a resend, not unexplained time', async () => {
+  const lossy = CALM.replace('wan: aws-5', 'wan: aws-5, links: { "n2 -> n1": { loss: 10% } }');
+  const { rows } = attributed(await run(lossy.replace('leader: us-east-1', 'leader: n1').replace('40/s', '10/s')));
+  expect(rows[0]?.parts.resend).toBeGreaterThan(3);
+  expect(Math.abs(rows[0]?.residualMs ?? Infinity)).toBeLessThan(0.001);
 });
 
 describe('what is planted in one place', () => {

@@ -255,11 +255,16 @@ export class Walker {
       this.#flush(durable, placed.atMs, true);
       return placed;
     }
-    const lostMs = this.#lostBefore(sent, placed);
-    if (lostMs !== null) this.#stay('resend', sent.node, lostMs, sent.atMs);
-    if (lostMs === null) this.#between(placed, sent, 'queue');
-    else this.#stay('queue', sent.node, placed.atMs, lostMs);
+    this.#untilSent(placed, sent);
     return placed;
+  }
+
+  /** Adds the time from when a node had the command until it sent the copy that arrived. */
+  #untilSent(had: Recorded, sent: Recorded): void {
+    const lostMs = this.#lostBefore(sent, had);
+    if (lostMs === null) return this.#between(had, sent, 'queue');
+    this.#stay('resend', sent.node, lostMs, sent.atMs);
+    this.#stay('queue', sent.node, had.atMs, lostMs);
   }
 
   /**
@@ -314,7 +319,7 @@ export class Walker {
     this.#between(taken, begin, 'queue');
     this.#stay('queue', begin.node, received.atMs, taken.atMs);
     this.#hop('forward', sent.node, received.node, sent.atMs, received.atMs, sent.name ?? '');
-    if (sent.node === entry.node) this.#between(entry, sent, 'queue');
+    if (sent.node === entry.node) this.#untilSent(entry, sent);
     else this.#stay('forward', sent.node, entry.atMs, sent.atMs);
   }
 
