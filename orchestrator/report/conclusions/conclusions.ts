@@ -117,5 +117,5 @@ export function comparisonSentences(groups: readonly Group[]): readonly string[]
   if (areTooFew(rivals)) return [`${fewest} runs are too few to tell a difference from chance: use --repeat 10.`];
   const latency = comparisonOf(rivals, latencyMetricsOf(rivals.flatMap(({ runs }) => runs)).p50);
   const outage = hasOutage ? comparisonOf(rivals, 'downtime') : null;
-  return [...(outage === null ? [] : [`Outage: ${outage}.`]), ...(latency === null ? [] : [`Latency: ${latency}.`])];
+  return [...(outage === null ? [] : [`Downtime: ${outage}.`]), ...(latency === null ? [] : [`Latency: ${latency}.`])];
 }

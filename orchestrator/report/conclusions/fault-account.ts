@@ -59,7 +59,7 @@ export function lengthInWords(
   runs: readonly Summary[],
   remarks: readonly string[],
 ): string {
-  const lead = times > 1 ? `${times === 2 ? 'twice' : `${times} times`}, up to` : 'for';
+  const lead = times > 1 ? `${times === 2 ? 'twice' : `${times} times`}, longest` : 'for';
   return `${lead} ${medianInWords(figures, remarks)}${inRuns(figures.length, runs)}`;
 }
 
