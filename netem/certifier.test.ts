@@ -135,6 +135,7 @@ describe('a network that is not as configured is reported with the name of the l
       to: 'n2',
       figure: 'min',
       bars: 'run',
+      late: true,
       text: 'n1 → n2: minimum delay 59.7 ms, asked 40 ms (-2 … +1.5 ms)',
     });
   });
@@ -317,6 +318,7 @@ describe('what cannot be shown is reported as such', () => {
         to: 'n2',
         figure: 'p95',
         bars: 'baseline',
+        late: true,
         text: 'n1 → n2: 95th percentile delay 6 ms above the 40 asked',
       },
     ]);

@@ -143,8 +143,8 @@ describe('a follower that acknowledges before its entry is durable', () => {
   const PLANT = [
     {
       file: '/node/protocols/raft/follower.ts',
-      from: 'this.env.send(this.leader, accepted(',
-      to: 'this.env.sendBeforeDurable(this.leader, accepted(',
+      from: 'this.env.send(this.leader, this.acknowledgement(',
+      to: 'this.env.sendBeforeDurable(this.leader, this.acknowledgement(',
     },
   ];
 

@@ -34,7 +34,9 @@ function withoutCodes({ reasons = [], normalExpected: _normal, ...made }: Summar
       : {}),
     ...(certificate === undefined
       ? {}
-      : { certificate: { ...certificate, breaches: certificate.breaches.map(({ late: _, ...breach }) => breach) } }),
+      : {
+          certificate: { ...certificate, breaches: certificate.breaches.map(({ late: _late, ...breach }) => breach) },
+        }),
   };
 }
 

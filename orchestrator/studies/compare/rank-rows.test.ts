@@ -168,7 +168,7 @@ describe('figures', () => {
             'commit.p99': 3 + (run % 2),
             throughput: 5 + (run % 2),
             errors: run % 3,
-            outage: run % 2,
+            downtime: run % 2,
             messagesPerCommit: run % 2,
             bytesPerCommit: run % 2,
           },
