@@ -6,7 +6,7 @@
 
 import type { Command, CommandId, Json, NodeId } from './contract.ts';
 import { Forwards } from './forwards.ts';
-import { fieldsOf } from './kit/shape.ts';
+import { type Fields, fieldsOf, isNatural } from './kit/shape.ts';
 import { splitId } from './kv.ts';
 import type { Answer } from './kv.ts';
 import type { Outbox } from './outbox.ts';
@@ -172,7 +172,7 @@ export class Clients {
     const reply = fieldsOf(fieldsOf(body)?.['reply']);
     const waiting = typeof id === 'string' ? this.#waiting.get(id) : undefined;
     if (waiting === undefined) return;
-    if (reply?.['outcome'] === 'ok' || reply?.['outcome'] === 'unknown')
+    if (reply !== null && (isOk(reply) || reply['outcome'] === 'unknown'))
       this.#answer(waiting, reply as unknown as Reply);
   }
 
@@ -218,6 +218,13 @@ export class Clients {
     if (origin === null) this.#ports.reply(id, reply);
     else this.#outbox.sendOwn(origin, 'reply', { id, reply });
   }
+}
+
+function isOk({ outcome, value, at }: Fields): boolean {
+  const { epoch, slot } = fieldsOf(at) ?? {};
+  return (
+    outcome === 'ok' && (value === null || typeof value === 'string') && typeof epoch === 'number' && isNatural(slot)
+  );
 }
 
 /** A session keeps only its latest reply: if a later command of the session was applied, the outcome is unknown. */

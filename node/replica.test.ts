@@ -473,6 +473,8 @@ describe('commands at the wrong node', () => {
     expect(lab.replica.counters.corrupt).toBe(7);
     lab.ask(put('c1:1'));
     for (const body of [
+      { id: 'c1:1', reply: { outcome: 'ok', value: null } },
+      { id: 'c1:1', reply: { outcome: 'ok', at: { epoch: 1, slot: 1 } } },
       null,
       1,
       {},
