@@ -6,7 +6,7 @@ name: quickstart
 protocols: [raft, paxos, stick]
 nodes: [us-east-1, eu-west-1, ap-southeast-1, sa-east-1, ap-southeast-2]
 network: { wan: aws-5 }
-load: { workload: register, keys: 100, rate: 50/s, timeout: 5s }
+load: { workload: register, keys: 100, rate: 30/s, timeout: 5s }
 run: { warmup: 6s, measure: 12s, settle: 5s, repeat: { sim: 5 } }
 faults:
   - { at: 5s, crash: leader, for: 3s }
