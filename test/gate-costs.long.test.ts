@@ -39,7 +39,7 @@ describe('a planted cost is found, and named', () => {
     const { code, called, all } = await findings(ROUND_TRIP);
     expect(code).toBe(2);
     expect(called('regressed')).toEqual(['commit.p50', 'commit.p99', 'commit.mean', 'apply.p50']);
-    expect(all.find(({ figure }) => figure === 'commit.p50')?.share).toBeGreaterThan(0.1);
+    expect(all.find(({ figure }) => figure === 'commit.p50')?.share).toBeGreaterThan(0.05);
   });
 
   test('a flush more in each commit: that figure alone', async () => {

@@ -198,7 +198,9 @@ test('an experiment runs on real processes', async () => {
     .map((name) => join(app, 'results', name))
     .filter((path) => statSync(path).isFile());
   expect(kept.length).toBeGreaterThan(5);
-  expect(kept.filter((path) => /\b[0-9a-f]{48}\b|"(token|secret)":/.test(readFileSync(path, 'latin1')))).toEqual([]);
+  // Digits alone are no token: Parquet stores a column of numbers as one run of them.
+  const secret = /\b(?=\d*[a-f])[0-9a-f]{48}\b|"(token|secret)":/;
+  expect(kept.filter((path) => secret.test(readFileSync(path, 'latin1')))).toEqual([]);
 });
 
 test('an editor finds the types of what a plug-in imports', () => {

@@ -21,7 +21,7 @@ describe('an experiment', () => {
       nodes: 5,
       leader: null,
       protocols: [{ protocol: 'raft', label: 'raft', options: {} }],
-      network: { wan: 'lan', scale: 1, links: {}, frame: 1400, message: 60_000 },
+      network: { wan: 'lan', scale: 1, links: {}, frame: 1400 },
       clocks: { offset: { from: 0, to: 0 }, drift: { from: 0, to: 0 }, ntp: null },
       disk: { fsync: 'real' },
       load: {

@@ -102,10 +102,14 @@ describe('the experiments of this repository', () => {
     '%s becomes plans for the simulator and for real processes',
     (file) => {
       const experiment = parseExperiment(readFileSync(join(folder, file), 'utf8'), file, BUILTINS);
-      const simulated = makePlans(experiment, SIM);
+      const simulated = makePlans(experiment, { ...SIM, repeat: 2 });
       expect(simulated.length).toBeGreaterThan(0);
       expect(
-        makePlans(experiment, { ...SIM, runner: 'local' }).map(({ id, links, schedule }) => ({ id, links, schedule })),
+        makePlans(experiment, { ...SIM, runner: 'local', repeat: 2 }).map(({ id, links, schedule }) => ({
+          id,
+          links,
+          schedule,
+        })),
       ).toEqual(simulated.map(({ id, links, schedule }) => ({ id, links, schedule })));
     },
   );
