@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=./experiment.schema.json
 # What a command costs as more are asked for, until the links are full: five AWS regions, 1 Mbit/s from each node to each other one.
 # Clients ask once and wait, so that nothing is asked again while it queues; at the highest loads what waited for the first leader is still being
-# answered in the measure window. The first picture of the README is made of it.
+# answered in the measure window.
 name: latency-throughput
 protocols: [raft, paxos, stick]
 nodes: [us-east-1, eu-west-1, ap-southeast-1, sa-east-1, ap-southeast-2]

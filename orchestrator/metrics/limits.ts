@@ -36,7 +36,7 @@ export class Limits {
         effect: 'warning',
         text:
           `the option ${option} (${JSON.stringify(this.#options[option])}) held requests back in ${seconds} of ${of} ` +
-          'measured seconds: raise it to measure the protocol and not this limit',
+          'measured seconds: raise it to see how much of the latency it causes',
         data: { option, seconds },
       }));
   }
