@@ -21,6 +21,9 @@ export function readsApart(group: Group): { readonly readMs: number; readonly wr
   // Both cover the whole run, so an outage or a timeout would pass for a difference between them.
   const isBound = ['reads.p50', 'writes.p50'].some((name) => figureOf(group, name).bound !== '=');
   if (isBound || (valueOf(group, 'downtime') ?? 0) > LONG_OUTAGE * planOf(group).measureMs) return null;
+  // With several regions or leaders, chance decides into which of their latencies each median falls.
+  const isMixed = (valueOf(group, 'leaderChanges') ?? 0) > 0 || group.runs.some(({ regions }) => regions.length > 1);
+  if (isMixed && planOf(group).readsDiffer !== true) return null;
   return Math.max(readMs, writeMs) > READS_DIFFER * Math.min(readMs, writeMs) ? { readMs, writeMs } : null;
 }
 

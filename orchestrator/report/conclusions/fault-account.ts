@@ -36,8 +36,10 @@ function chargesOf(runs: readonly Summary[]): readonly Charge[] {
       const own = all
         .map((outages) => outages.filter((each) => keyOf(each) === key))
         .filter(({ length }) => length > 0);
+      const longest = own.flat().reduce((most, each) => (lengthOf(each) > lengthOf(most) ? each : most));
       return {
-        outage: own.flat().reduce((most, each) => (lengthOf(each) > lengthOf(most) ? each : most)),
+        // The end of a fault is named only if it caused all of them.
+        outage: { ...longest, byEnd: own.flat().every(({ byEnd }) => byEnd) },
         figures: own.map(longestOutage),
         times: lowerMedian(own.map(({ length }) => length).sort((a, b) => a - b)) ?? 1,
       };

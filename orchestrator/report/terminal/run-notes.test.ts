@@ -193,6 +193,12 @@ describe('the sentences', () => {
     ]);
   });
 
+  test('do not take the latencies of two leaders for a difference between reads and writes', () => {
+    const metrics = { 'reads.p50': 73, 'writes.p50': 42, leaderChanges: 1 };
+    expect(sentencesOf([summary({}, metrics)]).join(' ')).not.toContain('reads in');
+    expect(sentencesOf([summary({ readsDiffer: true }, metrics)]).join(' ')).toContain('reads in 73 ms');
+  });
+
   test('tell reads from writes where they differ', () => {
     const [same, apart] = [2, 80].map((readMs) =>
       sentencesOf([summary({}, { 'reads.p50': readMs, 'writes.p50': 80 })]).join(' '),
